@@ -31,10 +31,10 @@ public final class BlockCounts implements FigureSource {
     /** Counts from zero. */
     public BlockCounts() {}
 
-    /** Counts a request and the blocks that are taken from it. */
+    /** Counts a request and the blocks that are taken from it; {@link BlocksMadeHere} stay such. */
     public Cursor<Block> count(Cursor<Block> given) {
         requests.increment();
-        return new Cursor<>() {
+        class Counted implements Cursor<Block> {
             @Override
             public @Nullable Block next() {
                 Block next = given.next();
@@ -49,7 +49,9 @@ public final class BlockCounts implements FigureSource {
             public void close() {
                 given.close();
             }
-        };
+        }
+        class CountedHere extends Counted implements BlocksMadeHere {}
+        return given instanceof BlocksMadeHere ? new CountedHere() : new Counted();
     }
 
     /** A request came to an end; null = a good one. */
