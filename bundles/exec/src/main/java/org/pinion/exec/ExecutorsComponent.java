@@ -13,6 +13,8 @@
  */
 package org.pinion.exec;
 
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -68,6 +70,17 @@ public final class ExecutorsComponent implements Executors, Workloads, AutoClose
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public double processorLoad() {
+        try {
+            return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                    ? system.getCpuLoad()
+                    : -1;
+        } catch (LinkageError | InternalError | RuntimeException unknown) {
+            return -1; // a runtime without jdk.management, or control groups that it cannot read
+        }
     }
 
     @Override

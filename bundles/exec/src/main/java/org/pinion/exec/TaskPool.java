@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ final class TaskPool extends ThreadPoolExecutor {
     private final LongAdder done = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final AtomicLong longestNanos = new AtomicLong();
+    private final AtomicInteger unfinished = new AtomicInteger();
     /** Since when a caller runs a task, as of {@link System#nanoTime}; 0 = none does. */
     private volatile long hereSinceNanos;
 
@@ -45,7 +47,7 @@ final class TaskPool extends ThreadPoolExecutor {
      * @param ended hears once of the end of the last thread after the pool was shut down
      */
     TaskPool(String name, int maxThreads, int maxQueued, BlockingQueue<Runnable> queue, Consumer<TaskPool> ended) {
-        super(maxThreads, maxThreads, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS, queue, new NamedThreads(name));
+        super(1, maxThreads, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS, queue, new NamedThreads(name));
         this.name = name;
         this.maxQueued = maxQueued;
         this.threads = (NamedThreads) getThreadFactory();
@@ -54,6 +56,25 @@ final class TaskPool extends ThreadPoolExecutor {
         setRejectedExecutionHandler((task, pool) -> {
             throw isShutdown() ? closed() : full(maxThreads + " tasks run and " + maxQueued + " wait");
         });
+    }
+
+    /** The JDK starts a thread for each task until all are there, also beside idle ones: so it hears of as many as were needed. */
+    @Override
+    public void execute(Runnable task) {
+        int needed = Math.min(unfinished.incrementAndGet(), getMaximumPoolSize());
+        if (needed > getCorePoolSize()) {
+            grow(needed);
+        }
+        try {
+            super.execute(task);
+        } catch (RejectedExecutionException e) {
+            unfinished.decrementAndGet();
+            throw e;
+        }
+    }
+
+    private synchronized void grow(int needed) {
+        setCorePoolSize(Math.max(needed, getCorePoolSize()));
     }
 
     /** Counts a task that does not fit. */
@@ -85,6 +106,7 @@ final class TaskPool extends ThreadPoolExecutor {
 
     @Override
     protected void afterExecute(Runnable task, @Nullable Throwable failure) {
+        unfinished.decrementAndGet();
         count(NamedThreads.end(Thread.currentThread()));
     }
 

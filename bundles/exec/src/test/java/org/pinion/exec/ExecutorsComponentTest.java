@@ -21,17 +21,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -57,6 +61,38 @@ class ExecutorsComponentTest {
             assertThat(done.await(10, SECONDS)).isTrue();
         }
         assertThat(seen).hasSize(500).isSorted();
+    }
+
+    @Test
+    void workersStartAsManyThreadsAsTasksRunAtOnce() {
+        try (Workers workers = executors.workers("test", 64, 100)) {
+            Set<Thread> used = new HashSet<>();
+            for (int i = 0; i < 64; i++) {
+                used.add(workers.<Thread>call("busy", Thread::currentThread).join());
+            }
+            // a thread may not be back yet when the next task comes
+            assertThat(used).hasSizeLessThan(32);
+
+            CountDownLatch all = new CountDownLatch(64);
+            for (int i = 0; i < 64; i++) {
+                workers.execute(() -> {
+                    all.countDown();
+                    await(all);
+                });
+            }
+            await(all);
+        }
+    }
+
+    @Test
+    void aCallerThatWaitsRunsItsCallItself() {
+        try (Workers workers = executors.workers("test", 1, 1)) {
+            Supplier<Thread> where = () -> CallerWaits.<Thread>call(workers, "busy", Thread::currentThread)
+                    .join();
+
+            assertThat(CallerWaits.during(where)).isSameAs(Thread.currentThread());
+            assertThat(where.get()).isNotSameAs(Thread.currentThread());
+        }
     }
 
     @Test

@@ -13,7 +13,9 @@
  */
 package org.pinion.spi.exec;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a caller says when it does nothing until a stage completes, and its thread may block as long: whoever gives the stage
@@ -40,6 +42,19 @@ public final class CallerWaits {
         } finally {
             HERE.remove();
         }
+    }
+
+    /**
+     * As {@link Workers#call(String, Supplier)}, but a thread that waits anyway runs the task itself. The pool neither bounds
+     * nor interrupts it then.
+     */
+    public static <T> CompletableFuture<T> call(Workers workers, String busy, Supplier<@Nullable T> task) {
+        if (!isSo()) {
+            return workers.call(busy, task);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        new Call<>(busy, result, task).run();
+        return result;
     }
 
     /** Whether this thread makes such a call. */

@@ -55,4 +55,12 @@ public interface Executors {
 
     /** A monotonic clock in nanoseconds, for measuring durations only. */
     long nanoTime();
+
+    /**
+     * Share of all processors of the machine, or of its container, that any program used since somebody asked last: 0 to 1,
+     * negative = unknown. Asks the system, so not for every task.
+     */
+    default double processorLoad() {
+        return -1;
+    }
 }

@@ -34,6 +34,7 @@ import org.pinion.spi.exec.Workloads;
 
 /** Time and tasks that move only when the test says so; everything runs in the test's thread. */
 public final class ManualExecutors implements Executors, Workloads {
+    private volatile double load = -1;
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private Duration set = Duration.ZERO;
     private final List<Timer> timers = new ArrayList<>();
@@ -227,6 +228,16 @@ public final class ManualExecutors implements Executors, Workloads {
     @Override
     public InstantSource clock() {
         return () -> now.plus(set);
+    }
+
+    /** What {@link #processorLoad} says from now on. */
+    public void processorLoad(double share) {
+        load = share;
+    }
+
+    @Override
+    public double processorLoad() {
+        return load;
     }
 
     @Override
