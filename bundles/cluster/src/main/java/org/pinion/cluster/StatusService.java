@@ -15,6 +15,7 @@ package org.pinion.cluster;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -200,7 +201,12 @@ final class StatusService implements PinStatuses {
             if (config.get().settings().followerMode()) {
                 asked.retainAll(List.of(self));
             }
-            return ask(cid, asked, local, remote).thenApply(answers -> {
+            // the others first: this peer may answer in the caller's thread
+            List<PeerId> inTurn = new ArrayList<>(asked);
+            if (inTurn.remove(self)) {
+                inTurn.add(self);
+            }
+            return ask(cid, inTurn, local, remote).thenApply(answers -> {
                 peers.putAll(answers);
                 PinOptions options = pin.options();
                 return new GlobalPinInfo(

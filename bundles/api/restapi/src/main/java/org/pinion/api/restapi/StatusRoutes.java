@@ -30,6 +30,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
@@ -118,8 +119,8 @@ final class StatusRoutes {
 
     private CompletionStage<Void> one(Exchange exchange) {
         Cid cid = PinRoutes.hash(exchange);
-        CompletionStage<GlobalPinInfo> status =
-                ask(PinParameters.local(exchange.request())).apply(cid);
+        CompletionStage<GlobalPinInfo> status = CallerWaits.during(
+                () -> ask(PinParameters.local(exchange.request())).apply(cid));
         return Replies.later(exchange, status, JsonRecords::status);
     }
 

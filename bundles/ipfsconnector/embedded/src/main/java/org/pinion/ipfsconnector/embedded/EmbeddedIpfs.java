@@ -43,6 +43,7 @@ import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
@@ -242,7 +243,9 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<IpfsPinStatus> pinStatus(Pin pin) {
-        return read(storage -> storage.pins().status(pin.cid(), pin.maxDepth()));
+        return storages.call(storage -> CallerWaits.<IpfsPinStatus>call(
+                        readers, BUSY, () -> storage.pins().status(pin.cid(), pin.maxDepth())))
+                .toCompletableFuture();
     }
 
     @Override

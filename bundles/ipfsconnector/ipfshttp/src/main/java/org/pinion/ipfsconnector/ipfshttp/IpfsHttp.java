@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
@@ -94,6 +96,10 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
     private final Lane timers;
     private final BlockCounts counts = new BlockCounts();
     private final DiskMemory disk;
+
+    /** Callers who may ask the node in their own threads: one that hangs must not take all those of an API. */
+    private final Semaphore lentThreads = new Semaphore(4);
+
     private volatile Calls calls;
 
     /** Hear of every request to the node. */
@@ -254,7 +260,15 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
 
     @Override
     public CompletableFuture<IpfsPinStatus> pinStatus(Pin pin) {
-        return call(() -> calls.pins.status(pin.cid(), pin.maxDepth()));
+        Supplier<@Nullable IpfsPinStatus> status = () -> calls.pins.status(pin.cid(), pin.maxDepth());
+        if (!lentThreads.tryAcquire()) {
+            return call(status);
+        }
+        try {
+            return CallerWaits.call(callers, BUSY, status);
+        } finally {
+            lentThreads.release();
+        }
     }
 
     @Override

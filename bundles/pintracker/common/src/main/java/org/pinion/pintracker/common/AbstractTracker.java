@@ -39,6 +39,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
@@ -326,17 +327,20 @@ public abstract class AbstractTracker
 
     /** The status of one CID, from what is remembered. */
     protected final CompletionStage<PinInfo> known(Cid cid) {
-        return read(() -> workers.call(BUSY, () -> statuses.known(cid)));
+        return read(() -> CallerWaits.call(workers, BUSY, () -> statuses.known(cid)));
     }
 
     /** The status of one CID, compared with the IPFS node first; {@code cluster_error} when that fails. */
     protected final CompletionStage<PinInfo> checked(Cid cid) {
-        return read(() -> workers.call(BUSY, () -> statuses.check(cid, false)).thenCompose(found -> found));
+        return read(() -> CallerWaits.call(workers, BUSY, () -> statuses.check(cid, false))
+                .thenCompose(found -> found));
     }
 
     /** Waits for what is read without one of the few threads. */
     private <T> CompletionStage<T> read(Supplier<CompletionStage<T>> task) {
-        return state.call(pins -> rows.isReadable() ? task.get() : store.call(there -> task.get()));
+        return engine.takenUp()
+                .thenCompose(
+                        told -> state.call(pins -> rows.isReadable() ? task.get() : store.call(there -> task.get())));
     }
 
     @Override
@@ -363,6 +367,7 @@ public abstract class AbstractTracker
 
     @Override
     public Cursor<PinInfo> statusAll(StatusFilter filter) {
+        engine.takenUp().join();
         return statuses.all(filter);
     }
 

@@ -108,11 +108,20 @@ final class Engine {
         workLeft = means.workLeft;
         state = means.state;
         ipfs = means.ipfs;
-        intake = new Intake(log, lane, this::take, () -> {
-            if (!closing) {
-                means.changesMissed.run();
-            }
-        });
+        Rush rush = new Rush(executors::processorLoad, executors.nanoTime());
+        intake = new Intake(
+                log,
+                lane,
+                (pin, gone) -> {
+                    rush.changed(executors.nanoTime());
+                    take(pin, gone);
+                },
+                () -> {
+                    if (!closing) {
+                        means.changesMissed.run();
+                    }
+                },
+                () -> rush.isOn(executors.nanoTime()));
         results = new Results(log, rows, means.listener, intake::missed);
         this.settings = settings;
         operations = new Operations(() -> this.settings);
@@ -126,6 +135,7 @@ final class Engine {
                 results,
                 () -> this.settings,
                 ipfs::now,
+                waited -> rush.admits(waited, executors.nanoTime()),
                 this::pin,
                 intake::missed,
                 this::dispatch));
@@ -202,6 +212,11 @@ final class Engine {
 
     void untrack(Pin pin) {
         intake.offer(pin, true);
+    }
+
+    /** Completes when the changes that were told by now have their operations, or after a second. */
+    CompletableFuture<Void> takenUp() {
+        return intake.takenUp();
     }
 
     /** Nothing is begun from now on. */

@@ -13,32 +13,45 @@
  */
 package org.pinion.pintracker.common;
 
+import java.time.Duration;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;
 
 /**
  * Changes of the pin set on their way into the tracker's lane, in order. One task of the lane takes up all that came by
- * its turn. Of those that do not fit only "something changed" is remembered. Any thread offers.
+ * its turn; in a {@link Rush} the lane is not woken for each. Of those that do not fit only "something changed" is remembered. Any thread offers.
  */
 final class Intake {
     /** Changes that wait at most. */
     static final int MAX = 16_384;
 
+    /** So many are worth a turn at once. */
+    private static final int ENOUGH = 1024;
+
+    /** For a lane that is busy with something else. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
     private final Logger log;
     private final Lane lane;
     private final Taker taker;
     private final Runnable changesMissed;
+    private final BooleanSupplier rush;
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean planned = new AtomicBoolean();
     private volatile boolean missed;
+    private Cancellable nextTurn = () -> {};
 
     /**
      * A pin of the pin set came, changed or went.
@@ -55,7 +68,8 @@ final class Intake {
     }
 
     /** {@code changesMissed} is called when changes did not fit, or could not be taken up, and have to be looked up. */
-    Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed) {
+    Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed, BooleanSupplier rush) {
+        this.rush = rush;
         this.log = log;
         this.lane = lane;
         this.taker = taker;
@@ -64,7 +78,8 @@ final class Intake {
 
     /** Leaves a change to the lane; returns at once. */
     void offer(Pin pin, boolean gone) {
-        if (waiting.incrementAndGet() > MAX) {
+        int count = waiting.incrementAndGet();
+        if (count > MAX) {
             missed = true;
             if (waiting.decrementAndGet() == 0) {
                 changesMissed.run(); // the lane drained meanwhile and will not look again
@@ -72,7 +87,7 @@ final class Intake {
             return;
         }
         changes.add(new Change(pin, gone));
-        if (planned.compareAndSet(false, true)) {
+        if (planned.compareAndSet(false, true) || count == ENOUGH) {
             try {
                 lane.execute(this::drain);
             } catch (RejectedExecutionException full) {
@@ -87,8 +102,35 @@ final class Intake {
         missed = true;
     }
 
+    /** Completes when what was offered by now is taken up; in the lane, unless it is already. */
+    CompletableFuture<Void> takenUp() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (waiting.get() == 0) {
+            done.complete(null);
+            return done;
+        }
+        try {
+            lane.execute(() -> {
+                takeAll();
+                done.complete(null);
+            });
+        } catch (RejectedExecutionException fullOrClosed) {
+            done.complete(null); // who asks gets what is known
+        }
+        return done.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     private void drain() {
-        planned.set(false); // what comes from now on may need another turn
+        nextTurn.cancel();
+        if (rush.getAsBoolean()) {
+            nextTurn = lane.schedule(Rush.STEP, this::drain);
+        } else {
+            planned.set(false); // what comes from now on may need another turn
+        }
+        takeAll();
+    }
+
+    private void takeAll() {
         for (int left = waiting.get(); left > 0; left--) {
             Change change = changes.poll();
             if (change == null) {
@@ -99,7 +141,6 @@ final class Intake {
     }
 
     private void take(Change change) {
-        int left = waiting.decrementAndGet();
         try {
             taker.take(change.pin, change.gone);
         } catch (RuntimeException e) { // the others have their turn all the same
@@ -108,7 +149,7 @@ final class Intake {
                     "a change of the pin set waits for the next catch-up: {}",
                     ClusterException.of(e).getMessage());
         }
-        if (left == 0 && missed) {
+        if (waiting.decrementAndGet() == 0 && missed) {
             missed = false;
             changesMissed.run();
         }

@@ -16,6 +16,7 @@ package org.pinion.pintracker.common;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
@@ -46,6 +47,7 @@ final class Pinning {
      * @param results tells of statuses
      * @param settings how many pins run at once
      * @param ipfs the IPFS node, or null while it is away
+     * @param admits whether a pin may begin, by the longest wait of all; see {@link Rush}
      * @param begin runs a pin on the node
      * @param unread called when the pin set went while a pin was to begin
      * @param dispatch begins what may begin
@@ -58,6 +60,7 @@ final class Pinning {
             Results results,
             Supplier<TrackerSettings> settings,
             Supplier<@Nullable IpfsConnector> ipfs,
+            Predicate<Duration> admits,
             Begin begin,
             Runnable unread,
             Runnable dispatch) {}
@@ -84,6 +87,10 @@ final class Pinning {
         for (Places.Turn turn = places.next(operations, most, now.toEpochMilli());
                 turn != null;
                 turn = places.next(operations, most, now.toEpochMilli())) {
+            if (!means.admits.test(operations.longestWait(now))) {
+                plan(Rush.STEP);
+                break;
+            }
             Operation last = turn.givesWay();
             if (last != null) {
                 places.end(last);

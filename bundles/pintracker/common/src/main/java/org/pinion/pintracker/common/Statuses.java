@@ -154,7 +154,7 @@ final class Statuses {
             TrackRules.Status status = TrackRules.status(tracked, null, self.duty(), false);
             return self.info(tracked, status, clock.instant());
         }
-        engine.correct(List.of(correction));
+        engine.inLane(() -> engine.correct(List.of(correction)));
         Tracked corrected = new Tracked(tracked.cid(), pin, correction.row());
         return self.info(corrected, TrackRules.status(corrected, null, self.duty(), false), clock.instant());
     }

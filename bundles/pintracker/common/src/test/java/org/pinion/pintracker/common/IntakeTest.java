@@ -31,7 +31,11 @@ class IntakeTest {
     private final ManualExecutors executors = new ManualExecutors();
     private final List<String> seen = new ArrayList<>();
     private final Intake intake = new Intake(
-            LoggerFactory.getLogger("test"), executors.lane("test", 1), this::take, () -> seen.add("missed"));
+            LoggerFactory.getLogger("test"),
+            executors.lane("test", 1),
+            this::take,
+            () -> seen.add("missed"),
+            () -> false);
 
     private void take(Pin pin, boolean gone) {
         int number = number(pin.cid());
