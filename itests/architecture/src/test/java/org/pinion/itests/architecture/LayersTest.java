@@ -25,8 +25,10 @@ import org.pinion.itests.architecture.Bundles.Row;
 
 /** What the manifests of the built bundles say, against the table of layers. */
 class LayersTest {
-    /** Classes of libraries that a bundle carries, with a fault of theirs mended. */
-    private static final List<String> MENDED = List.of("org.apache.ratis.util.AtomicFileOutputStream.class");
+    /** Classes of libraries that a bundle carries, with a fault of theirs mended or opened to a subclass. */
+    private static final List<String> MENDED = List.of(
+            "org.apache.ratis.util.AtomicFileOutputStream.class",
+            "org.apache.ratis.server.leader.OpenLogAppender.class");
 
     private static final List<String> VALUES = List.of("org.pinion.ipld");
     private static final List<String> CONTRACTS = List.of("org.pinion.ipld", "org.pinion.spi", "org.pinion.libp2p.api");

@@ -45,6 +45,7 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -67,19 +68,22 @@ final class Engine implements AutoCloseable {
     private final RaftClientAsynchronousProtocol direct;
 
     private final Admission admission;
-    private final HostRpc rpc;
+    private final Appends appends;
+
     private final PinMachine machine;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
-    private Engine(RaftPeerId self, RaftServer server, HostRpc rpc, PinMachine machine) throws IOException {
+    private Engine(RaftPeerId self, RaftServer server, PinMachine machine, Settings settings) throws IOException {
         this.self = self;
         this.server = server;
-        this.rpc = rpc;
+
         this.machine = machine;
         division = server.getDivision(GROUP);
         direct = (RaftClientAsynchronousProtocol) division;
         admission = new Admission(division);
+        appends =
+                new Appends(((RaftServerAsynchronousProtocol) division)::appendEntriesAsync, settings.networkTimeout());
     }
 
     /**
@@ -115,7 +119,7 @@ final class Engine implements AutoCloseable {
                     .setParameters(parameters)
                     .build();
             server.start();
-            return new Engine(id(self), server, rpc, machine);
+            return new Engine(id(self), server, machine, settings);
         } catch (IOException | RuntimeException e) {
             machine.stopSoon();
             if (server != null) {
@@ -135,18 +139,18 @@ final class Engine implements AutoCloseable {
         return RaftPeer.newBuilder().setId(id(peer)).setAddress("/p2p/" + peer).build();
     }
 
-    private static PeerId peer(RaftPeerId id) {
+    static PeerId peer(RaftPeerId id) {
         return PeerId.parse(id.toString());
     }
 
     /** Answers another peer's engine. */
     CompletionStage<byte[]> answer(PeerId asking, Question question, byte[] content) throws IOException {
-        return HostRpc.answer(server, division, admission, asking, question, content);
+        return HostRpc.answer(server, appends, admission, asking, question, content);
     }
 
     /** Whether it still works; it ends by itself when its log cannot be written. */
     boolean isAlive() {
-        return division.getInfo().isAlive();
+        return division.getInfo().isAlive() && !appends.hasFailed();
     }
 
     /** Who leads, as far as this peer knows; null = nobody, or somebody who is not ready yet. */
@@ -230,11 +234,6 @@ final class Engine implements AutoCloseable {
                         .setType(RaftClientRequest.writeRequestType())
                         .build()))
                 .thenApply(RaftClientReply::getLogIndex);
-    }
-
-    /** Tells one follower, or with null all of them, what is agreed by now. */
-    void tellCommit(@Nullable PeerId follower) {
-        rpc.tellCommit(follower);
     }
 
     /** Makes these the members. Only a leader can. */

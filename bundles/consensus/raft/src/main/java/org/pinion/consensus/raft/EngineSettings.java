@@ -79,15 +79,17 @@ final class EngineSettings {
     }
 
     private static void log(Settings settings, RaftProperties properties) {
-        // the newest three files stay in memory
+        // the newest two files stay in memory
         Log.setSegmentSizeMax(properties, valueOf("4MB"));
         Log.setPreallocatedSize(properties, valueOf("1MB"));
-        Log.setWriteBufferSize(properties, valueOf("4MB"));
-        Log.setSegmentCacheNumMax(properties, 2);
-        Log.setSegmentCacheSizeMax(properties, valueOf("8MB"));
+        Log.setWriteBufferSize(properties, valueOf(MAX_MESSAGE_BYTES + 1024L));
+        Log.setSegmentCacheNumMax(properties, 1);
+        Log.setSegmentCacheSizeMax(properties, valueOf("4MB"));
         Log.setQueueByteLimit(properties, valueOf("16MB"));
         // an entry for each step of what is committed would be another sync for each change
         Log.setLogMetadataEnabled(properties, false);
+        // see Appends
+        Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgePreservationLogNum(properties, settings.trailingLogs());
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);

@@ -18,12 +18,13 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -42,7 +43,6 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessageLite;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
@@ -56,26 +56,24 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
 
     private final Transport transport;
     private final Duration timeout;
-    private final List<LogAppender> appenders = new CopyOnWriteArrayList<>();
+    private final LongSupplier nanos;
+    private final Pace pace = new Pace();
+    private final Map<PeerId, Appender> appenders = new ConcurrentHashMap<>();
 
     /**
      * Says nothing yet.
      *
      * @param timeout of one call; a leader says nothing else to that follower meanwhile
      */
-    HostRpc(Transport transport, Duration timeout) {
+    HostRpc(Transport transport, Duration timeout, LongSupplier nanos) {
+        this.nanos = nanos;
         this.transport = transport;
         this.timeout = timeout;
     }
 
     /** Answers what the engine of another peer asks; it speaks for itself only. */
     static CompletionStage<byte[]> answer(
-            RaftServer server,
-            RaftServer.Division division,
-            Admission admission,
-            PeerId asking,
-            Question question,
-            byte[] content)
+            RaftServer server, Appends appends, Admission admission, PeerId asking, Question question, byte[] content)
             throws IOException {
         return switch (question) {
             case VOTE -> {
@@ -87,10 +85,7 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
                 AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(content);
                 check(asking, request.getServerRequest());
                 admission.check(request);
-                // not by the server, which gives it to another thread and waits for that
-                yield ((RaftServerAsynchronousProtocol) division)
-                        .appendEntriesAsync(request)
-                        .thenApply(reply -> reply.toByteArray());
+                yield appends.append(request).thenApply(reply -> reply.toByteArray());
             }
             case SNAPSHOT -> {
                 InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(content);
@@ -130,8 +125,8 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        LogAppender appender = ServerFactory.super.newLogAppender(server, state, follower);
-        appenders.add(appender);
+        Appender appender = new Appender(server, state, follower, pace, nanos);
+        appenders.put(Engine.peer(follower.getId()), appender);
         return appender;
     }
 
@@ -142,12 +137,20 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
      * @param only this one; null = all
      */
     void tellCommit(@Nullable PeerId only) {
-        for (LogAppender appender : appenders) {
-            if (!appender.isRunning()) {
-                appenders.remove(appender);
-            } else if (only == null || appender.getFollowerId().toString().equals(only.toString())) {
-                appender.triggerHeartbeat();
+        appenders.forEach((follower, appender) -> {
+            if (appender.isStopped()) {
+                appenders.remove(follower, appender);
+            } else if (only == null || follower.equals(only)) {
+                appender.tellCommit();
             }
+        });
+    }
+
+    /** A follower passed a write on: it gets entries without a rest. */
+    void writes(PeerId follower) {
+        Appender appender = appenders.get(follower);
+        if (appender != null) {
+            appender.writes();
         }
     }
 

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
@@ -54,6 +53,7 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     private final Lane lane;
     private final Answers answers;
     private final ChangeFeed feed;
+    private final HostRpc rpc;
     private final Engine engine;
     private final Writes writes;
     private final Members members;
@@ -65,7 +65,6 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     private volatile boolean logFailed;
 
     private final AtomicBoolean telling = new AtomicBoolean();
-    private final AtomicLong agreed = new AtomicLong();
 
     /**
      * What a node works with.
@@ -90,7 +89,7 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
             founders.add(self);
             DataFolder.Start start = join ? folder.join(storage) : folder.open(storage, List.copyOf(founders), this);
             TornTail.cut(folder.path());
-            HostRpc rpc = new HostRpc(transport, settings.networkTimeout());
+            rpc = new HostRpc(transport, settings.networkTimeout(), executors::nanoTime);
             PinMachine machine = new PinMachine(storage, !start.founders().isEmpty(), this);
             engine = Engine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
@@ -116,8 +115,9 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
                 Change.decode(ByteBuffer.wrap(entry)); // what cannot be read must not get into the log
+                rpc.writes(asking);
                 yield engine.agree(client, number, entry).thenApply(index -> {
-                    engine.tellCommit(asking); // which waits until it is in its pin set
+                    rpc.tellCommit(asking); // which waits until it is in its pin set
                     tellOthersSoon();
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
@@ -131,20 +131,12 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
 
     /** The next entries bring the news, if there are any: a message of its own would only delay them. */
     private void tellOthersSoon() {
-        agreed.incrementAndGet();
         if (telling.compareAndSet(false, true)) {
-            lane.schedule(NEWS, () -> tellOthers(agreed.get()));
+            lane.schedule(NEWS, () -> {
+                telling.set(false);
+                rpc.tellCommit(null);
+            });
         }
-    }
-
-    private void tellOthers(long before) {
-        long now = agreed.get();
-        if (now != before) {
-            lane.schedule(NEWS, () -> tellOthers(now));
-            return;
-        }
-        telling.set(false);
-        engine.tellCommit(null);
     }
 
     @Override

@@ -89,6 +89,22 @@ class RaftClusterTest {
         awaitPins(second, 3);
     }
 
+    /** Were it left to heartbeats, twice a second, these would not be done within the patience. */
+    @Test
+    void aFollowerHearsOfEachOfItsWritesWithoutWaitingForAHeartbeat() {
+        List<TestPeer> peers = List.of(cluster.start("a"), cluster.start("b"), cluster.start("c"));
+        TestPeer follower = cluster.other(cluster.leader());
+
+        assertThat(CompletableFuture.runAsync(() -> {
+                    for (int number = 1; number <= 400; number++) {
+                        pin(follower, number);
+                        assertThat(follower.pins().contains(cid(number))).isTrue();
+                    }
+                }))
+                .succeedsWithin(PATIENCE);
+        peers.forEach(peer -> awaitPins(peer, 400));
+    }
+
     @Test
     void theLastMemberCannotBeRemovedAndUnknownOnesNeedNot() {
         TestPeer alone = cluster.start("a");
