@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -29,7 +31,8 @@ import org.pinion.ipld.multiformats.PeerId;
 final class JsonBuffer {
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final boolean[] PLAIN = new boolean[128];
-    private static final int KNOWN_PEERS = 64;
+    private static final ZoneId LOCAL = ZoneId.systemDefault();
+    private static final int KNOWN_PEERS = 1024;
     private static final String UNSET = "\"0001-01-01T00:00:00Z\"";
 
     static {
@@ -41,7 +44,7 @@ final class JsonBuffer {
 
     private final ZoneId zone;
     private final boolean legacy;
-    private final @Nullable PeerId[] knownPeers = new PeerId[KNOWN_PEERS];
+    private final Map<PeerId, String> knownPeers = new HashMap<>();
     private byte[] bytes;
     private int size;
     /** Times come again: a pin's is that of its statuses. */
@@ -59,7 +62,7 @@ final class JsonBuffer {
      * @param legacy whether records take the shapes of the 0.11 era
      */
     JsonBuffer(int capacity, boolean legacy) {
-        this(capacity, ZoneId.systemDefault(), legacy);
+        this(capacity, LOCAL, legacy);
     }
 
     JsonBuffer(int capacity, ZoneId zone) {
@@ -111,11 +114,11 @@ final class JsonBuffer {
     }
 
     JsonBuffer number(long value) {
-        return raw(Long.toString(value));
+        return value >= 0 && value < 10 ? raw((char) ('0' + value)) : raw(Long.toString(value));
     }
 
     JsonBuffer unsigned(long value) {
-        return raw(Long.toUnsignedString(value));
+        return value >= 0 ? number(value) : raw(Long.toUnsignedString(value));
     }
 
     JsonBuffer bool(boolean value) {
@@ -162,15 +165,16 @@ final class JsonBuffer {
         return raw(lastTimeText);
     }
 
-    /** A peer's id. Its text is costly and kept in the object, so the first of equal ids is the one that is asked. */
+    /** A peer's id. Its text is costly, and lists have the same few again and again. */
     JsonBuffer peer(PeerId peer) {
-        int slot = peer.hashCode() & (KNOWN_PEERS - 1);
-        PeerId known = knownPeers[slot];
-        if (known == null || !known.equals(peer)) {
-            known = peer;
-            knownPeers[slot] = peer;
+        String text = knownPeers.get(peer);
+        if (text == null) {
+            text = peer.toString();
+            if (knownPeers.size() < KNOWN_PEERS) {
+                knownPeers.put(peer, text);
+            }
         }
-        return quoted(known.toString());
+        return quoted(text);
     }
 
     private void escape(char c) {

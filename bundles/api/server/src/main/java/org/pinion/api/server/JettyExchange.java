@@ -349,6 +349,13 @@ final class JettyExchange implements Exchange {
 
     /** Header values travel as Latin-1; UTF-8 bytes go through unchanged, line breaks become blanks. */
     private static String wire(String value) {
+        int plain = 0;
+        while (plain < value.length() && value.charAt(plain) >= ' ' && value.charAt(plain) < 128) {
+            plain++;
+        }
+        if (plain == value.length()) {
+            return value;
+        }
         String line = value.replace('\r', ' ').replace('\n', ' ');
         return new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }

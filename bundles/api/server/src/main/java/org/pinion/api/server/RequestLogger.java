@@ -156,14 +156,15 @@ final class RequestLogger implements RequestLog, AutoCloseable {
         }
         int shown = Math.min(raw.length(), MAX_TARGET_CHARS);
         StringBuilder out = new StringBuilder(shown + 1);
+        int copied = 0;
         for (int i = 0; i < shown; i++) {
             char c = raw.charAt(i);
             if (c < ' ' || c == 127 || c == '"' || c == '\\') {
-                out.append(String.format("\\x%02x", (int) c));
-            } else {
-                out.append(c);
+                out.append(raw, copied, i).append(String.format("\\x%02x", (int) c));
+                copied = i + 1;
             }
         }
+        out.append(raw.substring(copied, shown));
         return shown < raw.length() ? out.append("...").toString() : out.toString();
     }
 

@@ -27,7 +27,8 @@ final class Router {
 
     Router(List<Route> routes) {
         List<Entry> all = new ArrayList<>();
-        routes.forEach(route -> all.add(new Entry(route, segments(route.path()))));
+        routes.forEach(route ->
+                all.add(new Entry(route, segments(route.path()), route.path().contains("...}"))));
         this.entries = List.copyOf(all);
     }
 
@@ -112,16 +113,16 @@ final class Router {
      */
     record Match(@Nullable Route route, Map<String, String> variables, boolean wrongMethod) {}
 
-    private record Entry(Route route, String[] pattern) {
+    private record Entry(Route route, String[] pattern, boolean takesRest) {
         @Nullable
         Map<String, String> match(String[] segments) {
-            if (segments.length < pattern.length) {
+            if (segments.length < pattern.length || (!takesRest && segments.length > pattern.length)) {
                 return null;
             }
             Map<String, String> variables = Map.of();
             for (int i = 0; i < pattern.length; i++) {
                 String part = pattern[i];
-                boolean last = i == pattern.length - 1;
+
                 if (!part.startsWith("{")) {
                     if (!part.equals(segments[i])) {
                         return null;
@@ -137,9 +138,6 @@ final class Router {
                         return null;
                     }
                     variables.put(part.substring(1, part.length() - 1), segments[i]);
-                }
-                if (last && segments.length > pattern.length) {
-                    return null;
                 }
             }
             return variables;

@@ -19,10 +19,12 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -50,11 +52,26 @@ final class SocketConnector extends AbstractConnector {
     private volatile @Nullable Closeable accepting;
 
     SocketConnector(Server server, OpenSocket listener, @Nullable LongHeads heads, ConnectionFactory... factories) {
-        super(server, null, null, null, 0, factories);
+        super(server, executor(server), null, null, 0, factories);
         this.listener = listener;
         this.heads = heads;
-        this.selectors = new Selectors(getExecutor(), getScheduler());
+        this.selectors = new Selectors(server.getThreadPool(), getScheduler());
         installBean(selectors, true);
+    }
+
+    /**
+     * After an answer from another thread Jetty has the connection look for its next request. Pins are answered in groups, so that
+     * many do at once.
+     */
+    private static Executor executor(Server server) {
+        Executor pool = server.getThreadPool();
+        List<Procession> processions = Stream.generate(() -> new Procession(pool, server.getScheduler()))
+                .limit(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
+                .toList();
+        return task -> (task instanceof Connection
+                        ? processions.get(Math.floorMod(task.hashCode(), processions.size()))
+                        : pool)
+                .execute(task);
     }
 
     @Override

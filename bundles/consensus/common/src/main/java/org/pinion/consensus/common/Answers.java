@@ -34,6 +34,10 @@ public final class Answers implements AutoCloseable {
     private static final int MIN_TOGETHER = 8;
 
     private final List<Lane> lanes;
+
+    /** Into how many parts a group is split: more than processors are free for them would only take turns. */
+    private final int shares = Math.max(1, Math.min(LANES, Runtime.getRuntime().availableProcessors() / 2));
+
     private int next;
 
     /**
@@ -53,7 +57,7 @@ public final class Answers implements AutoCloseable {
      * @param failure why they fail; null = what they wait for is done
      */
     public void complete(List<CompletableFuture<Void>> waiting, @Nullable RuntimeException failure) {
-        int together = Math.max(MIN_TOGETHER, (waiting.size() + LANES - 1) / LANES);
+        int together = Math.max(MIN_TOGETHER, (waiting.size() + shares - 1) / shares);
         for (int from = 0; from < waiting.size(); from += together) {
             List<CompletableFuture<Void>> some = waiting.subList(from, Math.min(from + together, waiting.size()));
             try {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalWrites {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
-    /** So many callers are worth waiting for. */
+    /** So many callers are worth waiting for; not all, as the disk is to work while the others are read and answered. */
     private static final int MANY = 8;
 
     private static final Duration MAX_GATHERING = Duration.ofMillis(2);
@@ -55,7 +55,7 @@ final class LocalWrites {
     private @Nullable Cancellable batchTimer;
     private @Nullable Cancellable gatherTimer;
     /** Who wrote at once of late: those who have just got their answer, and those who wait. */
-    private int callers;
+    private volatile int callers;
 
     private @Nullable Cancellable waitTimer;
     /** Whose caller is the lane's thread at the moment. */
@@ -122,7 +122,7 @@ final class LocalWrites {
 
     /** Writes in the lane, which the caller does itself if it waits for that and nobody else is there. */
     private void begin(Operation operation) {
-        if (!CallerWaits.isSo() || !lane.tryRun(() -> writeFor(operation))) {
+        if (callers > 1 || !CallerWaits.isSo() || !lane.tryRun(() -> writeFor(operation))) {
             lane.execute(this::write);
         }
     }
@@ -184,7 +184,7 @@ final class LocalWrites {
      */
     private boolean gather() {
         Cancellable timer = gatherTimer;
-        if (timer != null || callers < MANY || !queue.waitFor(callers)) {
+        if (timer != null || callers < MANY || !queue.waitFor(MANY)) {
             gatherTimer = null;
             if (timer != null) {
                 timer.cancel();

@@ -80,7 +80,7 @@ public final class Multihash implements Comparable<Multihash> {
      * @throws IllegalArgumentException if it is malformed, cut off or followed by more bytes
      */
     public static Multihash ofBytes(byte[] all) {
-        Multihash multihash = at(all.clone(), 0);
+        Multihash multihash = at(Arrays.copyOf(all, all.length), 0);
         if (multihash.end != all.length) {
             throw new IllegalArgumentException("multihash is followed by " + (all.length - multihash.end)
                     + " more bytes: " + Multibase.encode('f', all));
