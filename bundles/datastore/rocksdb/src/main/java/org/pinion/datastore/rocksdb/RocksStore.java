@@ -117,8 +117,7 @@ final class RocksStore implements OpenDatastore {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             List<ColumnFamilyDescriptor> descriptors = descriptors(folder, tuning);
-            DBOptions options =
-                    tuning.database(DirectWrites.work(folder), folder.toFile().getTotalSpace());
+            DBOptions options = tuning.database(folder.toFile().getTotalSpace());
             RocksDB db = RocksDB.open(options, folder.toString(), descriptors, handles);
             return checked(new RocksStore(folder, tuning, db, handles));
         } catch (RocksDBException e) {

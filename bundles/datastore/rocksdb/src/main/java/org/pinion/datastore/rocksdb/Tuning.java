@@ -66,11 +66,9 @@ final class Tuning implements AutoCloseable {
     /**
      * Options of the whole store.
      *
-     * @param directWrites whether files are written past the page cache: blocks are rarely read soon after they were
-     *     added, and pages for them cost more processor time than all else of an add
      * @param diskBytes size of the disk; a small one has no room for logs that take theirs before it is needed
      */
-    DBOptions database(boolean directWrites, long diskBytes) throws RocksDBException {
+    DBOptions database(long diskBytes) throws RocksDBException {
         return own(new DBOptions())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -80,10 +78,10 @@ final class Tuning implements AutoCloseable {
                 .setAllowConcurrentMemtableWrite(false)
                 // who waits for the disk leaves the processor to others
                 .setEnableWriteThreadAdaptiveYield(false)
-                .setUseDirectIoForFlushAndCompaction(directWrites)
                 .setDbWriteBufferSize(settings.writeBufferBytes())
                 .setMaxTotalWalSize(64 * MIB)
                 .setAllowFAllocate(diskBytes >= 1024 * MIB)
+                // the disk works while a file is still being made; past the page cache they would take turns
                 .setBytesPerSync(MIB)
                 .setAvoidFlushDuringShutdown(true)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

@@ -138,9 +138,13 @@ final class PinWalk {
         try {
             progress();
             visit(new Step(root, depth));
+            boolean asking = true;
             while (!calledOff.getAsBoolean()) {
                 takeArrivals();
-                Step step = wanted.size() < window() ? trail.next() : null;
+                // wants leave some at a time: a message for each would wake threads on both sides
+                int window = window();
+                asking = wanted.size() < window && (asking || wanted.size() <= window * 3 / 4);
+                Step step = asking ? trail.next() : null;
                 if (step != null) {
                     visit(step);
                 } else if (wanted.isEmpty()) {

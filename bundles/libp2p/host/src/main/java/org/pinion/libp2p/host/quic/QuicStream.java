@@ -16,6 +16,7 @@ package org.pinion.libp2p.host.quic;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.ChannelOutputShutdownException;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -42,7 +43,7 @@ import org.pinion.libp2p.host.mux.SendQueue;
  * @spec https://www.rfc-editor.org/rfc/rfc9000 "Streams"
  */
 final class QuicStream extends ChannelInboundHandlerAdapter implements RawStream {
-    /** Bytes that are given to the library at once: they have to be outside of the heap, which is small there. */
+    /** Bytes that are given to the library or taken from it at once: they have to be outside of the heap, which is small there. */
     private static final int MAX_PIECE = 128 * 1024;
     /** What a peer may still send on a stream that was reset, before it is told to stop. */
     private static final long MAX_DROPPED = 1 << 20;
@@ -72,7 +73,11 @@ final class QuicStream extends ChannelInboundHandlerAdapter implements RawStream
     QuicStream(QuicSession session, QuicStreamChannel channel) {
         this.session = session;
         this.channel = channel;
-        channel.config().setAutoRead(false).setReadFrames(true).setAllowHalfClosure(true);
+        channel.config()
+                .setAutoRead(false)
+                .setReadFrames(true)
+                .setAllowHalfClosure(true)
+                .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(MAX_PIECE));
     }
 
     /** True if we opened it. */

@@ -40,8 +40,17 @@ import java.util.concurrent.TimeUnit;
 final class UdpSockets implements AutoCloseable {
     /** What an Ethernet frame may carry, and a little more. */
     static final int MAX_PACKET = 1500;
-    /** Packets that one call receives or sends at most. */
+    /** Packets that one call sends at most. */
     private static final int AT_ONCE = 32;
+
+    /** The system joins packets of one sender that follow each other, up to so many bytes. */
+    private static final int MAX_TRAIN = 64 << 10;
+
+    /** How many of these, or of single packets, one call receives. */
+    private static final int TRAINS = 8;
+
+    /** Packets that are read, if they are there, before they are acknowledged and given to readers. */
+    private static final int PER_TURN = 256;
     /** Asked for; the system gives what it allows. Bursts wait here while the loop is busy. */
     private static final int SOCKET_BUFFER = 4 << 20;
 
@@ -65,8 +74,11 @@ final class UdpSockets implements AutoCloseable {
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER);
         return many
                 ? socket.channelFactory(() -> new EpollDatagramChannel(family))
-                        .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, MAX_PACKET)
-                        .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(AT_ONCE * MAX_PACKET))
+                        .option(EpollChannelOption.UDP_GRO, true)
+                        .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, MAX_TRAIN)
+                        .option(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new FixedRecvByteBufAllocator(TRAINS * MAX_TRAIN).maxMessagesPerRead(PER_TURN))
                 : socket.channelFactory(() -> new NioDatagramChannel(family))
                         .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(MAX_PACKET));
     }

@@ -91,6 +91,8 @@ public final class TlsSecurity {
         SslHandler handler = new SslHandler(engine);
         // the set-up as a whole has a time limit
         handler.setHandshakeTimeoutMillis(0);
+        // reads end inside records: its buffer would grow beyond what is pooled before it drops what was read
+        handler.setDiscardAfterReads(1);
         ctx.pipeline().addAfter(ctx.name(), "tls", handler);
         ctx.pipeline().addAfter("tls", "tls-end", new End(settings, engine, check, outcome));
     }
