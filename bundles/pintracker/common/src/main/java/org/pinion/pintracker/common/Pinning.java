@@ -74,7 +74,7 @@ final class Pinning {
     Pinning(Means means) {
         this.means = means;
         operations = means.operations;
-        scout = new Scout(means.lane, means.clock, operations, means.ipfs, means.dispatch);
+        scout = new Scout(means.lane, means.clock, operations, means.ipfs, means.dispatch, this::isAdmitted);
     }
 
     /** Begins what may begin now. */
@@ -87,7 +87,7 @@ final class Pinning {
         for (Places.Turn turn = places.next(operations, most, now.toEpochMilli());
                 turn != null;
                 turn = places.next(operations, most, now.toEpochMilli())) {
-            if (!means.admits.test(operations.longestWait(now))) {
+            if (!isAdmitted()) {
                 plan(Rush.STEP);
                 break;
             }
@@ -106,6 +106,10 @@ final class Pinning {
         if (operations.queuedPins() > 0) {
             plan(operations.hasHere() ? Places.SHORT_PATIENCE : Places.PATIENCE);
         }
+    }
+
+    private boolean isAdmitted() {
+        return means.admits.test(operations.longestWait(means.clock.instant()));
     }
 
     /** Looks who waits for blocks, after that time at the latest. */

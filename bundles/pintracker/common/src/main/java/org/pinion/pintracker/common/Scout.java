@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -42,15 +43,18 @@ final class Scout {
     private final Operations operations;
     private final Supplier<@Nullable IpfsConnector> ipfs;
     private final Runnable found;
+    private final BooleanSupplier admitted;
     private int asked;
 
-    /** {@code found} is called when a pin may go first now. */
+    /** {@code found} is called when a pin may go first now; {@code admitted} says whether a question may leave, see {@link Rush}. */
     Scout(
             Lane lane,
             InstantSource clock,
             Operations operations,
             Supplier<@Nullable IpfsConnector> ipfs,
-            Runnable found) {
+            Runnable found,
+            BooleanSupplier admitted) {
+        this.admitted = admitted;
         this.lane = lane;
         this.clock = clock;
         this.operations = operations;
@@ -65,7 +69,7 @@ final class Scout {
 
     /** Asks for those in line that it did not ask for yet. */
     void look() {
-        while (asked < MOST_QUESTIONS && ipfs.get() instanceof PinProgress node) {
+        while (asked < MOST_QUESTIONS && ipfs.get() instanceof PinProgress node && admitted.getAsBoolean()) {
             Operation next = operations.unseenPin();
             if (next == null) {
                 return;
