@@ -15,29 +15,78 @@
 # In: $program_is_peer = not empty if this process is to run a peer.
 # Out: $program_jvm, $program_starter, $program_store
 
-# Blocks on their way are large and short-lived: half of the heap for what is young, and room for all that is under way,
-# spares collections of the whole heap.
-# The optimising compiler waits ten times as long as usual: it does not compete with a start on two cores, and knows more
-# of what it compiles. It inlines less compiled code: a sixth less of its time, and nothing lost by it in the benchmarks.
-# The processor has instructions for TLS and SHA-256, which Java uses in optimised code alone: these classes do not wait.
-# One provider of locales is enough: Java lists those of each one when the APIs start.
-if [ -n "$program_is_peer" ]; then
-    # shellcheck disable=SC2206 # options are separated by blanks
-    program_jvm=(
-        -XX:+UseSerialGC -Xms96m -Xmx256m -XX:NewRatio=1 -XX:SurvivorRatio=3
-        -XX:MaxDirectMemorySize=128m -Xss512k -XX:+ExitOnOutOfMemoryError
+# The optimising compiler takes a processor for the first minutes of any new kind of work, and code runs at half its speed
+# until then, counting what it does. With one or two processors that costs more than it brings: docs/speed.md.
+default_compiler() {
+    local quota period
+    if { read -r quota period </sys/fs/cgroup/cpu.max; } 2>/dev/null && [ "$quota" != max ] && ((quota <= 2 * period)); then
+        echo quick
+    elif (($(nproc 2>/dev/null || echo 3) <= 2)); then
+        echo quick
+    else
+        echo full
+    fi
+}
+
+# Everything is compiled once, by the quick compiler, but for cryptography and what every byte or packet passes.
+# Java has no option that says so without printing a line. So methods go from the interpreter straight to the optimising
+# compiler, which gives up on those that it has no room for; the quick one takes these, without counters.
+quick_compiler() {
+    local methods
+    compiler=(
+        -XX:Tier0ProfilingStartPercentage=1 -XX:Tier3InvocationThreshold=10000 -XX:Tier3MinInvocationThreshold=10000
+        -XX:Tier3CompileThreshold=100000 -XX:Tier3BackEdgeThreshold=400000
+        -XX:Tier4InvocationThreshold=0 -XX:Tier4MinInvocationThreshold=0
+        -XX:Tier4CompileThreshold=1000 -XX:Tier4BackEdgeThreshold=15000
+        '-XX:CompileCommand=MaxNodeLimit,*::*,0' '-XX:CompileCommand=dontinline,jdk.internal.misc.Unsafe::copyMemory'
+    )
+    # The last ones make lambdas, and copy lists and buffers, which else is a call into the virtual machine each time.
+    for methods in 'com.sun.crypto.provider.*::*' 'sun.security.provider.*::*' 'sun.security.util.math.*::*' \
+        'org.bouncycastle.*::*' 'org.pinion.ipld.multiformats.BitBase::*' '*Chunker::*' '*MultipartReader::search' \
+        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' \
+        java.lang.invoke.DirectMethodHandle::allocateInstance java.lang.reflect.Array::newInstance jdk.internal.misc.Unsafe::copyMemory; do
+        compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000")
+    done
+}
+
+# The optimising compiler waits ten times as long as usual: it does not compete with a start, and knows more of what it
+# compiles. It inlines less compiled code: a sixth less of its time, and nothing lost by it in the benchmarks. TLS and SHA-256 do
+# not wait.
+full_compiler() {
+    local class
+    compiler=(
         -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
         -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:InlineSmallCode=1000
-        -XX:CompileCommand=quiet
-        -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
-        -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002
-        -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GCTR::*,0.002
-        -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.002
-        -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA2::*,0.002
+    )
+    for class in com.sun.crypto.provider.{GHASH,CounterMode,GCTR} sun.security.provider.{DigestBase,SHA2}; do
+        compiler+=("-XX:CompileCommand=CompileThresholdScaling,$class::*,0.002")
+    done
+}
+
+if [ -n "$program_is_peer" ]; then
+    case ${PINION_COMPILER:-$(default_compiler)} in
+        quick) quick_compiler ;;
+        full) full_compiler ;;
+        *)
+            echo "${0##*/}: PINION_COMPILER is \"$PINION_COMPILER\": set it to quick or full, or leave it out" >&2
+            exit 1
+            ;;
+    esac
+    # Code and heap on few pages: in a virtual machine each one that is looked up is looked up twice.
+    pages=()
+    [[ $OSTYPE != linux* ]] || pages=(-XX:+UseTransparentHugePages)
+    # Blocks on their way are large and short-lived: room for all of them among what is young spares collections of the whole heap.
+    # Netty's usual allocator frees large buffers and clears new ones all the time; the other keeps pieces of a megabyte,
+    # and each thread the buffers that it reads into.
+    # One provider of locales is enough: Java lists those of each one when the APIs start.
+    # shellcheck disable=SC2206 # options are separated by blanks
+    program_jvm=(
+        -XX:+UseSerialGC -Xms128m -Xmx256m -Xmn72m -XX:SurvivorRatio=2 -XX:MinHeapFreeRatio=25 "${pages[@]}"
+        -XX:MaxDirectMemorySize=128m -Xss512k -XX:+ExitOnOutOfMemoryError
+        -XX:CompileCommand=quiet "${compiler[@]}"
+        -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
+        -Dio.netty.allocator.maxCachedBufferCapacity=524288 -Dio.netty.allocator.normalCacheSize=2
         -Djava.awt.headless=true -Dfile.encoding=UTF-8 -Djava.locale.providers=CLDR
-        --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED
-        --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.security=ALL-UNNAMED
-        --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.naming/javax.naming.spi=ALL-UNNAMED
         ${PINION_JAVA_OPTS:-}
     )
     # A shell switches INT off for what a script starts with &. Java leaves it so, and no shell can switch it on again.
@@ -53,6 +102,13 @@ else
     program_jvm=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms64m -Xmx256m)
     program_store=1
 fi
+# A class archive at the address that it was made for is not rewritten at each start, and peers of one machine share it.
+# From Java 25 on it is only taken with the packages open that were when it was made.
+program_jvm=(
+    -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
+    --add-opens=java.base/java.{lang,util,net,security,nio}=ALL-UNNAMED --add-opens=java.naming/javax.naming.spi=ALL-UNNAMED
+    "${program_jvm[@]}"
+)
 # glibc keeps what threads freed in eight places for each processor; two are enough for the datastore's library.
 export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
 # The shell asks which of the streams are terminals.

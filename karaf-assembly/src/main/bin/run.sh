@@ -75,8 +75,10 @@ fi
 
 release=
 { read -r -d '' release <"${java%/bin/java}/release"; } 2>/dev/null || true
-if [[ $release =~ JAVA_VERSION=\"([0-9]+) ]] && ((BASH_REMATCH[1] < 17)); then
-    echo "$program: $java is Java ${BASH_REMATCH[1]}: install a JDK 17 or newer, or set JAVA_HOME to one" >&2
+java_version=17
+[[ $release =~ JAVA_VERSION=\"([0-9]+) ]] && java_version=${BASH_REMATCH[1]}
+if ((java_version < 17)); then
+    echo "$program: $java is Java $java_version: install a JDK 17 or newer, or set JAVA_HOME to one" >&2
     exit 1
 fi
 read -r stamp <"$home/lib/programs/stamp"
@@ -98,8 +100,16 @@ if [ -x "$link" ] || { mkdir -p "$cache/bin" && ln -sf "$java" "$link"; } 2>/dev
     command=("$link")
 fi
 
+# From Java 25 on the archive holds more: linked classes, and how often Java's own methods ran.
+archive_option=SharedArchiveFile training_option=ArchiveClassesAtExit
+if ((java_version >= 25)); then
+    archive_option=AOTCache training_option=AOTCacheOutput
+    # Felix, Netty and RocksDB do both, of which each start would warn.
+    program_jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "${program_jvm[@]}")
+fi
+
 if [ "$archive" -nt "$home/lib/programs/stamp" ]; then
-    program_jvm+=(-XX:SharedArchiveFile="$archive")
+    program_jvm+=(-XX:"$archive_option=$archive")
     if [ -n "${program_store:-}" ]; then
         # The library of the datastore's engine is unpacked there; without it each command would unpack its own.
         for library in "$cache"/karaf/cache/bundle*/version*/bundle.jar-lib/*/librocksdbjni*; do
@@ -109,7 +119,7 @@ if [ "$archive" -nt "$home/lib/programs/stamp" ]; then
     fi
 elif [ -n "${PINION_TRAINING:-}" ]; then
     # This is the run that makes the archive.
-    program_jvm+=(-XX:ArchiveClassesAtExit="$PINION_TRAINING")
+    program_jvm+=(-XX:"$training_option=$PINION_TRAINING")
 elif mkdir "$cache/$base.lock" 2>/dev/null; then
     (
         trap 'rm -rf "$cache/$base.lock"' EXIT
