@@ -42,6 +42,7 @@
     <module>bundles/config</module>
     <module>bundles/supervision</module>
     <module>bundles/libp2p/api</module>
+    <module>bundles/libp2p/boringssl</module>
     <module>bundles/libp2p/quic</module>
     <module>bundles/libp2p/host</module>
     <module>bundles/libp2p/gossipsub</module>
@@ -178,6 +179,11 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.libp2p.api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.libp2p.boringssl</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.libp2p.boringssl</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.quic</artifactId>
     </dependency>
     <dependency>

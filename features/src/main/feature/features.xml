@@ -27,7 +27,12 @@
   <feature name="pinion-msgpack" version="${msgpack.version}">
     <bundle start-level="40" dependency="true">mvn:org.msgpack/msgpack-core/${msgpack.version}</bundle>
   </feature>
+  <feature name="pinion-libp2p-boringssl" version="${project.version}">
+    <bundle start-level="40">mvn:org.pinion/org.pinion.libp2p.boringssl/${project.version}</bundle>
+  </feature>
   <feature name="pinion-netty" version="${netty.version}">
+    <!-- Netty's handlers are wired to it only if it is there before them. -->
+    <feature>pinion-libp2p-boringssl</feature>
     <bundle start-level="40" dependency="true">mvn:io.netty/netty-common/${netty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:io.netty/netty-buffer/${netty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:io.netty/netty-resolver/${netty.version}</bundle>

@@ -15,13 +15,13 @@ package org.pinion.libp2p.host.quic;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 
 /**
  * The near end of a dial that leaves from the port on which we listen, so that others see the port at which they can reach
@@ -74,9 +74,12 @@ final class SharedPort extends ChannelDuplexHandler {
     private boolean isOurs(ByteBuf in) {
         int start = in.readerIndex();
         int at = in.isReadable() && (in.getByte(start) & LONG_HEADER) != 0 ? ID_LENGTH_AT + 1 : 1;
-        return id.length > 0
-                && in.readableBytes() >= at + id.length
-                && ByteBufUtil.equals(in, start + at, Unpooled.wrappedBuffer(id), 0, id.length);
+        if (id.length == 0 || in.readableBytes() < at + id.length) {
+            return false;
+        }
+        byte[] named = new byte[id.length];
+        in.getBytes(start + at, named);
+        return Arrays.equals(named, id);
     }
 
     @Override

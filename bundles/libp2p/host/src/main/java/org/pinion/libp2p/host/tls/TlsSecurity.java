@@ -28,10 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
@@ -80,39 +78,27 @@ public final class TlsSecurity {
 
     /** Starts the handshake in a pipeline, behind {@code ctx}. */
     public void start(ChannelHandlerContext ctx, SecureSettings settings, SecureOutcome outcome) {
+        start(ctx, settings, outcome, TlsLibrary.BEST);
+    }
+
+    void start(ChannelHandlerContext ctx, SecureSettings settings, SecureOutcome outcome, TlsLibrary library) {
         PeerCheck check = new PeerCheck(settings.expected());
-        SSLEngine engine;
+        List<String> protocols = new ArrayList<>(settings.muxers());
+        protocols.add(ALPN);
+        SslHandler handler;
         try {
-            engine = engine(settings, check);
-        } catch (GeneralSecurityException e) {
+            handler = library.handler(ctx.alloc(), settings.initiator(), protocols, ownKey(), check);
+        } catch (GeneralSecurityException | SSLException e) {
             outcome.failed(new NetworkException(Reason.HANDSHAKE_FAILED, "tls: " + e.getMessage(), e));
             return;
         }
-        SslHandler handler = new SslHandler(engine);
+
         // the set-up as a whole has a time limit
         handler.setHandshakeTimeoutMillis(0);
         // reads end inside records: its buffer would grow beyond what is pooled before it drops what was read
         handler.setDiscardAfterReads(1);
         ctx.pipeline().addAfter(ctx.name(), "tls", handler);
-        ctx.pipeline().addAfter("tls", "tls-end", new End(settings, engine, check, outcome));
-    }
-
-    /** A context for every connection: sessions are never resumed, so certificates are always checked. */
-    private SSLEngine engine(SecureSettings settings, PeerCheck check) throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(new KeyManager[] {new OwnKey(certificate())}, new TrustManager[] {check}, random);
-        SSLEngine engine = context.createSSLEngine();
-        engine.setUseClientMode(settings.initiator());
-        List<String> protocols = new ArrayList<>(settings.muxers());
-        protocols.add(ALPN);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setProtocols(new String[] {"TLSv1.3"});
-        parameters.setApplicationProtocols(protocols.toArray(String[]::new));
-        if (!settings.initiator()) {
-            parameters.setNeedClientAuth(true);
-        }
-        engine.setSSLParameters(parameters);
-        return engine;
+        ctx.pipeline().addAfter("tls", "tls-end", new End(settings, handler.engine(), check, outcome));
     }
 
     /** Waits for the end of the handshake, then leaves the pipeline. */
