@@ -31,6 +31,7 @@ final class FrameReader {
     private final Stream stream;
     private final int maxMessageBytes;
     private final ReceiveBudget budget;
+    private final SpareArrays arrays;
     private final LongSupplier nanos;
     private ByteBuffer input = ByteBuffer.allocate(0);
     private long length;
@@ -42,7 +43,8 @@ final class FrameReader {
     /** When a message that is not complete yet made its last step; 0 between messages. */
     private volatile long progress;
 
-    FrameReader(Stream stream, int maxMessageBytes, ReceiveBudget budget, LongSupplier nanos) {
+    FrameReader(Stream stream, int maxMessageBytes, ReceiveBudget budget, SpareArrays arrays, LongSupplier nanos) {
+        this.arrays = arrays;
         this.stream = stream;
         this.maxMessageBytes = maxMessageBytes;
         this.budget = budget;
@@ -58,6 +60,7 @@ final class FrameReader {
 
     /** Gives the memory of a message back. */
     void release(byte[] done) {
+        arrays.give(done);
         budget.release(stream.remotePeer(), done.length);
     }
 
@@ -112,7 +115,7 @@ final class FrameReader {
         if (lengthKnown && message == null) {
             int bytes = (int) length;
             return budget.acquire(stream.remotePeer(), bytes).thenRun(() -> {
-                message = new byte[bytes];
+                message = arrays.take(bytes);
                 progress = nanos.getAsLong();
             });
         }

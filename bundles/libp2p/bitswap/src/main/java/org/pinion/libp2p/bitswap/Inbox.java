@@ -65,6 +65,7 @@ final class Inbox {
     private final Handler handler;
     private final LongSupplier nanos;
     private final ReceiveBudget budget;
+    private final SpareArrays arrays = new SpareArrays();
     private final Set<Inbound> open = ConcurrentHashMap.newKeySet();
     private final Map<PeerId, Integer> streams = new HashMap<>();
 
@@ -87,7 +88,7 @@ final class Inbox {
 
         Inbound(Stream stream) {
             this.stream = stream;
-            this.reader = new FrameReader(stream, settings.maxMessageBytes(), budget, nanos);
+            this.reader = new FrameReader(stream, settings.maxMessageBytes(), budget, arrays, nanos);
         }
 
         /**
