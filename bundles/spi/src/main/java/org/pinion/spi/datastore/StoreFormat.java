@@ -23,7 +23,7 @@ import org.pinion.spi.ErrorCode;
  * could not read, says its number in {@code META}, under {@code store/format}, as text.
  */
 public final class StoreFormat {
-    /** The last one that this program knows. */
+    /** The last one that every store of this program knows. */
     public static final int LAST = 1;
 
     private static final byte[] ROW = "store/format".getBytes(StandardCharsets.US_ASCII);
@@ -37,13 +37,23 @@ public final class StoreFormat {
      * @throws ClusterException {@code STORAGE} that names the store, its format and what to do
      */
     public static void check(Datastore store, Path path) {
+        check(store, path, LAST);
+    }
+
+    /** Stages that the store has that format from this batch on. */
+    public static void mark(WriteBatch batch, int format) {
+        batch.put(Space.META, ROW, Integer.toString(format).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** As {@link #check(Datastore, Path)}, for a store that knows the formats up to {@code last}. */
+    public static void check(Datastore store, Path path, int last) {
         byte[] row = store.get(Space.META, ROW);
         String found = row == null ? "1" : new String(row, StandardCharsets.US_ASCII);
-        if (!found.equals(Integer.toString(LAST))) {
+        if (!found.matches("[1-9]\\d{0,8}") || Integer.parseInt(found) > last) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
                     "the datastore in " + path + " has format " + found + " and was written by a newer version of this"
-                            + " program, which knows formats up to " + LAST
+                            + " program, which knows formats up to " + last
                             + ": start that version again, or move the folder away and fetch the pins from other"
                             + " peers");
         }

@@ -27,6 +27,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
@@ -39,7 +40,8 @@ import org.pinion.spi.observations.FigureSource;
         configurationPid = "org.pinion.datastore.rocksdb",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class RocksDatastore extends ForwardingDatastore implements ProblemSource, FigureSource {
-    private final RocksStore store;
+    private final PackingStore store;
+    private final Workers sealer;
     private final FullDisk fullDisk;
 
     /** Opens the store; fails when it is in use. */
@@ -47,14 +49,30 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
     public RocksDatastore(
             @Reference PeerFolder folder, @Reference Executors executors, Map<String, Object> properties) {
         this(
-                RocksStore.open(data(folder, properties.get("folder")).resolve("rocksdb"), Settings.of(properties)),
+                data(folder, properties.get("folder")).resolve("rocksdb"),
+                Settings.of(properties),
+                executors.workers("datastore.rocksdb.packs", 1, 2 * PackWriter.MAX_SEALING),
                 executors);
     }
 
-    private RocksDatastore(RocksStore store, Executors executors) {
+    private RocksDatastore(Path folder, Settings settings, Workers sealer, Executors executors) {
+        this(open(folder, settings, sealer), sealer, executors);
+    }
+
+    private RocksDatastore(PackingStore store, Workers sealer, Executors executors) {
         super(store);
         this.store = store;
-        fullDisk = new FullDisk(store.freeSpace(), executors.clock());
+        this.sealer = sealer;
+        fullDisk = new FullDisk(store.engine().freeSpace(), executors.clock());
+    }
+
+    private static PackingStore open(Path folder, Settings settings, Workers sealer) {
+        try {
+            return PackingStore.open(folder, settings, sealer);
+        } catch (RuntimeException e) {
+            sealer.close();
+            throw e;
+        }
     }
 
     private static Path data(PeerFolder folder, @Nullable Object chosen) {
@@ -71,7 +89,7 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
 
     @Override
     public List<Figure> figures() {
-        long rate = store.stalledTo();
+        long rate = store.engine().stalledTo();
         return List.of(
                 Figure.gauge(
                         "pinion_datastore_write_stopped", "Whether writes wait for the disk: 1 or 0", rate < 0 ? 1 : 0),
@@ -85,5 +103,6 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
     @Deactivate
     public void close() {
         store.close();
+        sealer.close();
     }
 }

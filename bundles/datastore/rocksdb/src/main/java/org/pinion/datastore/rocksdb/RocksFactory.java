@@ -29,6 +29,6 @@ public final class RocksFactory implements DatastoreFactory {
 
     @Override
     public OpenDatastore open(Path folder, Map<String, Object> settings) {
-        return RocksStore.open(folder.resolve(name()), Settings.of(settings));
+        return PackingStore.open(folder.resolve(name()), Settings.of(settings), Runnable::run);
     }
 }

@@ -20,13 +20,13 @@ import org.pinion.spi.ErrorCode;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The cluster's view of what RocksDB throws. */
+/** The cluster's view of what RocksDB and the packs throw. */
 final class RocksFailures {
     private RocksFailures() {}
 
     /** A failure of {@code what} on the open store in {@code folder}. */
-    static ClusterException of(String what, Path folder, RocksDBException failure) {
-        Status status = failure.getStatus();
+    static ClusterException of(String what, Path folder, Exception failure) {
+        Status status = failure instanceof RocksDBException engine ? engine.getStatus() : null;
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace || mentions(failure, "No space left")) {
             return storage(
                     "disk full: nothing more can be written to " + folder + "; make room and try again", failure);
@@ -50,12 +50,12 @@ final class RocksFailures {
         return of("opening", folder, failure);
     }
 
-    private static boolean mentions(RocksDBException failure, String text) {
+    private static boolean mentions(Exception failure, String text) {
         @Nullable String message = failure.getMessage();
         return message != null && message.contains(text);
     }
 
-    private static ClusterException storage(String message, RocksDBException cause) {
+    private static ClusterException storage(String message, Exception cause) {
         return new ClusterException(ErrorCode.STORAGE, message, cause);
     }
 }

@@ -33,7 +33,6 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFormat;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -119,20 +118,10 @@ final class RocksStore implements OpenDatastore {
             List<ColumnFamilyDescriptor> descriptors = descriptors(folder, tuning);
             DBOptions options = tuning.database(folder.toFile().getTotalSpace());
             RocksDB db = RocksDB.open(options, folder.toString(), descriptors, handles);
-            return checked(new RocksStore(folder, tuning, db, handles));
+            return new RocksStore(folder, tuning, db, handles);
         } catch (RocksDBException e) {
             tuning.close();
             throw RocksFailures.opening(folder, e);
-        }
-    }
-
-    private static RocksStore checked(RocksStore store) {
-        try {
-            StoreFormat.check(store, store.folder);
-            return store;
-        } catch (ClusterException newer) {
-            store.close();
-            throw newer;
         }
     }
 
@@ -244,6 +233,18 @@ final class RocksStore implements OpenDatastore {
                     batch.changes().forEach(change -> unlogged.add(change.space()));
                 }
             }
+        } catch (RocksDBException e) {
+            throw RocksFailures.of("writing to", folder, e);
+        } finally {
+            leave();
+        }
+    }
+
+    /** Fails as {@link #write} does when the disk has no room for a batch. */
+    void requireRoom(WriteBatch batch) {
+        enter();
+        try {
+            room.check(batch);
         } catch (RocksDBException e) {
             throw RocksFailures.of("writing to", folder, e);
         } finally {

@@ -44,7 +44,7 @@ import org.pinion.spi.flow.Cursor;
 class RocksStoreTest extends DatastoreContract {
     @Override
     protected OpenDatastore open(Path where) {
-        return RocksStore.open(where, Settings.DEFAULT);
+        return PackingStore.open(where, Settings.DEFAULT, Runnable::run);
     }
 
     @Override
@@ -156,7 +156,7 @@ class RocksStoreTest extends DatastoreContract {
         store = open(folder.resolve("new"));
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file).toString()));

@@ -45,8 +45,8 @@ import org.pinion.spi.health.Problem;
 final class Blockstore {
     /** Largest block that is stored; blocks above 2 MiB are not exchanged by bitswap but may come in a CAR. */
     static final int MAX_BLOCK_BYTES = 8 << 20;
-    /** From here on one flush at the end costs less than a log of everything: see {@link #putUnlogged}. */
-    static final long MANY_BYTES = 16L << 20;
+    /** From here on one sync at the end costs less than a log of everything: see {@link #putUnlogged}. */
+    static final long MANY_BYTES = 4L << 20;
 
     private final Datastore datastore;
     private final StorageLimit limit;

@@ -91,7 +91,7 @@ public abstract class DatastoreContract {
     void aStoreOfANewerProgramIsRefusedByName() {
         assumeTrue(knowsItsFormat());
         byte[] row = "store/format".getBytes(StandardCharsets.US_ASCII);
-        store.write(new WriteBatch().put(Space.META, row, key('2')), Durability.SYNC);
+        store.write(new WriteBatch().put(Space.META, row, key('9')), Durability.SYNC);
         store.close();
 
         Path where = folder.resolve("store");
@@ -99,9 +99,9 @@ public abstract class DatastoreContract {
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE))
                 .hasMessageContaining(where.toString())
-                .hasMessageContaining("has format 2")
-                .hasMessageContaining("knows formats up to 1");
-        assertThatThrownBy(() -> open(where)).as("it is not left open").hasMessageContaining("has format 2");
+                .hasMessageContaining("has format 9")
+                .hasMessageContaining("knows formats up to ");
+        assertThatThrownBy(() -> open(where)).as("it is not left open").hasMessageContaining("has format 9");
         store = open(folder.resolve("other"));
     }
 

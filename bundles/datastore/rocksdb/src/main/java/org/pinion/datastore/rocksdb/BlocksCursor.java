@@ -1,0 +1,69 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.IOException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
+
+/** The blocks in the engine and those in packs as one scan, in the order of their keys; no key is in both. */
+final class BlocksCursor implements Cursor<Row> {
+    private final RocksStore store;
+    private final PackFiles files;
+    private final Cursor<Row> plain;
+    private final Cursor<Row> places;
+    private @Nullable Row nextPlain;
+    private @Nullable Row nextPlace;
+    private boolean closed;
+
+    /** The caller sees to it that no block is written meanwhile. */
+    BlocksCursor(RocksStore store, PackFiles files, byte[] from, byte @Nullable [] to) {
+        this.store = store;
+        this.files = files;
+        files.beginScan();
+        plain = store.scan(Space.BLOCKS, from, to);
+        places = PackRows.places(store, from, to).map(row -> new Row(PackRows.keyOf(row), row.value()));
+    }
+
+    @Override
+    public @Nullable Row next() {
+        Row row = nextPlain == null ? plain.next() : nextPlain;
+        Row place = nextPlace == null ? places.next() : nextPlace;
+        if (place == null || (row != null && Arrays.compareUnsigned(row.key(), place.key()) < 0)) {
+            nextPlain = null;
+            nextPlace = place;
+            return row;
+        }
+        nextPlain = row;
+        nextPlace = null;
+        try {
+            return new Row(place.key(), files.read(Place.decode(place.value())));
+        } catch (IOException e) {
+            throw RocksFailures.of("reading", store.folder(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            plain.close();
+            places.close();
+            files.endScan();
+        }
+    }
+}

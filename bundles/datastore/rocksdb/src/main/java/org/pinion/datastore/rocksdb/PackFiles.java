@@ -1,0 +1,144 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The folder of packs, which is made with the first of them. Any thread. */
+final class PackFiles {
+    private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,17})\\.pack");
+
+    private final Path folder;
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private int scans;
+
+    PackFiles(Path folder) throws IOException {
+        this.folder = folder;
+        sizes().forEach((pack, size) -> {
+            lastNumber.accumulateAndGet(pack, Math::max);
+            bytes.addAndGet(size);
+        });
+    }
+
+    Path path(long pack) {
+        return folder.resolve(pack + ".pack");
+    }
+
+    /** Of all packs together. */
+    long bytes() {
+        return bytes.get();
+    }
+
+    /** Bytes of each pack, by its number. */
+    Map<Long, Long> sizes() throws IOException {
+        Map<Long, Long> sizes = new HashMap<>();
+        if (Files.notExists(folder)) {
+            return sizes;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+            for (Path file : files) {
+                Matcher name = NAME.matcher(file.getFileName().toString());
+                if (name.matches()) {
+                    sizes.put(Long.valueOf(name.group(1)), Files.size(file));
+                }
+            }
+        }
+        return sizes;
+    }
+
+    OpenPack create() throws IOException {
+        if (Files.notExists(folder)) {
+            Files.createDirectories(folder);
+            syncNames(folder.resolve(".."));
+        }
+        long number = lastNumber.incrementAndGet();
+        return new OpenPack(number, path(number), bytes::addAndGet);
+    }
+
+    /** Puts on the disk which packs there are. */
+    void syncNames() throws IOException {
+        syncNames(folder);
+    }
+
+    private static void syncNames(Path of) throws IOException {
+        // other systems open no folders, and need no such sync
+        if (of.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            // the one kind of channel that goes on for an interrupted caller
+            try (AsynchronousFileChannel names = AsynchronousFileChannel.open(of, StandardOpenOption.READ)) {
+                names.force(true);
+            }
+        }
+    }
+
+    /** The block at a place; fails if it is not what was written. */
+    byte[] read(Place place) throws IOException {
+        byte[] block = readUnchecked(place);
+        if (Place.checksumOf(block) != place.checksum()) {
+            throw new IOException(damaged(place, "do not match their checksum"));
+        }
+        return block;
+    }
+
+    byte[] readUnchecked(Place place) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path(place.pack()).toFile(), "r")) {
+            byte[] block = new byte[place.length()];
+            file.seek(place.offset());
+            file.readFully(block);
+            return block;
+        } catch (EOFException cut) {
+            throw new IOException(damaged(place, "are past its end"), cut);
+        }
+    }
+
+    private String damaged(Place place, String how) {
+        return path(place.pack()) + " is damaged, " + place.length() + " bytes at " + place.offset() + " " + how
+                + "; put back a copy of it, or unpin what has them, run ipfs gc and pin it again";
+    }
+
+    /** No pack is removed until {@link #endScan}: a scan sees rows that are gone meanwhile. */
+    synchronized void beginScan() {
+        scans++;
+    }
+
+    synchronized void endScan() {
+        scans--;
+    }
+
+    /** Removes packs that no row on the disk names; false while a scan runs, which leaves them to the next compaction. */
+    synchronized boolean remove(Collection<Long> packs) throws IOException {
+        if (scans > 0) {
+            return false;
+        }
+        for (long pack : packs) {
+            long size = path(pack).toFile().length();
+            Files.deleteIfExists(path(pack));
+            bytes.addAndGet(-size);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,84 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * The rows of {@code META} that tell of packs.
+ *
+ * <pre>
+ * store/place/     key of a block      its {@link Place}
+ * store/unsynced/  number of a pack    nothing: rows name it, but it may not be on the disk
+ * </pre>
+ */
+final class PackRows {
+    private static final byte[] PLACES = ascii("store/place/");
+    private static final byte[] PLACES_END = ascii("store/place0");
+    private static final byte[] UNSYNCED = ascii("store/unsynced/");
+    private static final byte[] UNSYNCED_END = ascii("store/unsynced0");
+
+    private PackRows() {}
+
+    static byte[] place(byte[] key) {
+        return ByteBuffer.allocate(PLACES.length + key.length)
+                .put(PLACES)
+                .put(key)
+                .array();
+    }
+
+    /** The key of the block whose place a row has. */
+    static byte[] keyOf(Row place) {
+        return Arrays.copyOfRange(place.key(), PLACES.length, place.key().length);
+    }
+
+    static Cursor<Row> places(Datastore rows) {
+        return rows.scan(Space.META, PLACES, PLACES_END);
+    }
+
+    /** Those of a range of blocks; {@code to} is not included, null = to the end. */
+    static Cursor<Row> places(Datastore rows, byte[] from, byte @Nullable [] to) {
+        return rows.scan(Space.META, place(from), to == null ? PLACES_END : place(to));
+    }
+
+    static byte[] unsynced(long pack) {
+        return ByteBuffer.allocate(UNSYNCED.length + Long.BYTES)
+                .put(UNSYNCED)
+                .putLong(pack)
+                .array();
+    }
+
+    static Set<Long> unsynced(Datastore rows) {
+        Set<Long> packs = new HashSet<>();
+        try (Cursor<Row> all = rows.scan(Space.META, UNSYNCED, UNSYNCED_END)) {
+            for (Row row = all.next(); row != null; row = all.next()) {
+                packs.add(ByteBuffer.wrap(row.key()).getLong(UNSYNCED.length));
+            }
+        }
+        return packs;
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

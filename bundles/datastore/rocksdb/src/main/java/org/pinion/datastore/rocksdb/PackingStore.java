@@ -1,0 +1,263 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
+import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.StoreFormat;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.WriteBatch.Change;
+import org.pinion.spi.flow.Cursor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The store as others see it: RocksDB, and beside it files (packs) for the large blocks of large DAGs. The engine copies a value
+ * four times and sums it up without the processor's instruction for that, all files on one thread; that was a third of the work
+ * of a fetch, and its limit. A block is either a row of {@code BLOCKS} or has a place, see {@link PackRows}. Any thread.
+ */
+final class PackingStore extends ForwardingDatastore implements OpenDatastore {
+    /** Of a store from its first pack on. */
+    static final int FORMAT = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
+    /** On average in a batch. For smaller blocks the calls to the system cost more than the engine does. */
+    private static final int MIN_PACKED_BYTES = 16 << 10;
+
+    private final RocksStore rows;
+    private final PackFiles files;
+    private final PackWriter writer;
+    private final PackCompactor compactor;
+    /** Held while blocks change; who reads one, or writes other rows, does without. */
+    private final Lock changing = new ReentrantLock();
+
+    private boolean closed;
+
+    private PackingStore(RocksStore rows, Executor sealer) throws IOException {
+        super(rows);
+        this.rows = rows;
+        files = new PackFiles(rows.folder().resolve("packs"));
+        writer = new PackWriter(rows, files, sealer);
+        compactor = new PackCompactor(rows, files, rows.freeSpace(), changing);
+        writer.recover();
+    }
+
+    /**
+     * Opens the store in {@code folder}, which is made when missing.
+     *
+     * @param sealer waits for the disk while the writer goes on
+     * @throws ClusterException {@code STORAGE} as {@link RocksStore#open}, or if a newer program wrote it
+     */
+    static PackingStore open(Path folder, Settings settings, Executor sealer) {
+        RocksStore rows = RocksStore.open(folder, settings);
+        try {
+            StoreFormat.check(rows, folder, FORMAT);
+            return new PackingStore(rows, sealer);
+        } catch (IOException | ClusterException e) {
+            rows.close();
+            throw e instanceof ClusterException told ? told : RocksFailures.of("opening", folder, e);
+        }
+    }
+
+    RocksStore engine() {
+        return rows;
+    }
+
+    @Override
+    public byte @Nullable [] get(Space space, byte[] key) {
+        Place place = space == Space.BLOCKS ? placeOf(key) : null;
+        while (place != null) {
+            try {
+                return files.read(place);
+            } catch (IOException e) {
+                // a compaction may have moved it
+                Place now = placeOf(key);
+                if (place.equals(now)) {
+                    throw RocksFailures.of("reading", rows.folder(), e);
+                }
+                place = now;
+            }
+        }
+        return rows.get(space, key);
+    }
+
+    private @Nullable Place placeOf(byte[] key) {
+        byte[] place = rows.get(Space.META, PackRows.place(key));
+        return place == null ? null : Place.decode(place);
+    }
+
+    @Override
+    public boolean contains(Space space, byte[] key) {
+        return (space == Space.BLOCKS && placeOf(key) != null) || rows.contains(space, key);
+    }
+
+    @Override
+    public Cursor<Row> scan(Space space, byte[] from, byte @Nullable [] to) {
+        if (space != Space.BLOCKS) {
+            return rows.scan(space, from, to);
+        }
+        enter();
+        try {
+            return new BlocksCursor(rows, files, from, to);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    @Override
+    public void write(WriteBatch batch, Durability durability) {
+        if (!changesBlocks(batch)) {
+            rows.write(batch, durability);
+            return;
+        }
+        enter();
+        try {
+            if (durability == Durability.UNLOGGED && isForPacks(batch)) {
+                rows.requireRoom(batch);
+                writer.append(batch);
+            } else {
+                writeRows(batch, durability);
+            }
+        } catch (IOException e) {
+            throw RocksFailures.of("writing to", rows.folder(), e);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private static boolean changesBlocks(WriteBatch batch) {
+        for (Change change : batch.changes()) {
+            if (change.space() == Space.BLOCKS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Only new blocks: a pack that is dropped after a crash must not take an earlier value with it. */
+    private boolean isForPacks(WriteBatch batch) {
+        return batch.bytes() / batch.changes().size() >= MIN_PACKED_BYTES
+                && batch.changes().stream()
+                        .allMatch(change -> change.space() == Space.BLOCKS
+                                && change.value() != null
+                                && !contains(Space.BLOCKS, change.key()));
+    }
+
+    /** Blocks that the batch removes or writes anew lose their places with it. */
+    private void writeRows(WriteBatch batch, Durability durability) {
+        WriteBatch all = new WriteBatch(batch.purpose());
+        boolean removes = false;
+        for (Change change : batch.changes()) {
+            byte[] key = change.key();
+            byte[] value = change.value();
+            byte[] end = change.rangeEnd();
+            if (value != null) {
+                all.put(change.space(), key, value);
+            } else if (end != null) {
+                all.deleteRange(change.space(), key, end);
+            } else {
+                all.delete(change.space(), key);
+            }
+            if (change.space() == Space.BLOCKS && end != null) {
+                all.deleteRange(Space.META, PackRows.place(key), PackRows.place(end));
+            } else if (change.space() == Space.BLOCKS && placeOf(key) != null) {
+                all.delete(Space.META, PackRows.place(key));
+                removes = true;
+            }
+            removes |= value == null;
+        }
+        // only the log keeps the order of changes in two spaces
+        rows.write(all, removes && durability == Durability.UNLOGGED ? Durability.LATER : durability);
+    }
+
+    @Override
+    public void sync() {
+        syncPacks();
+        rows.sync();
+    }
+
+    @Override
+    public void sync(Duration patience) {
+        syncPacks();
+        rows.sync(patience);
+    }
+
+    private void syncPacks() {
+        if (writer.isSynced()) {
+            return;
+        }
+        enter();
+        try {
+            writer.sync();
+        } catch (IOException e) {
+            throw RocksFailures.of("syncing", rows.folder(), e);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    @Override
+    public long approximateBytes(Space space) {
+        return rows.approximateBytes(space) + (space == Space.BLOCKS ? files.bytes() : 0);
+    }
+
+    @Override
+    public void compact(Space space) {
+        try {
+            if (space == Space.BLOCKS) {
+                compactor.compact(writer);
+            }
+        } catch (IOException e) {
+            throw RocksFailures.of("compacting", rows.folder(), e);
+        } finally {
+            rows.compact(space);
+        }
+    }
+
+    /** Takes {@link #changing}; fails once the store is closed, when its files may be another's. */
+    private void enter() {
+        changing.lock();
+        if (closed) {
+            changing.unlock();
+            throw rows.gone();
+        }
+    }
+
+    @Override
+    public void close() {
+        compactor.cancel();
+        changing.lock();
+        try {
+            closed = true;
+            writer.sync();
+        } catch (IOException | ClusterException e) {
+            LOG.warn(
+                    "syncing the packs in {} failed, blocks that no pin has yet are dropped: {}",
+                    rows.folder(),
+                    e.toString());
+        } finally {
+            changing.unlock();
+            rows.close();
+        }
+    }
+}
