@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.pinion.itests.bench.FetchBench.Transport;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -48,6 +49,7 @@ public final class Bench {
             "add",
             "fetch",
             "quic",
+            "noise",
             "swap",
             "raft",
             "daily",
@@ -100,6 +102,7 @@ public final class Bench {
             case "kubo" -> new KuboPinBench(folder.resolve("kubo"), table).run();
             case "fetch" -> new FetchBench(folder.resolve("fetch"), table, Transport.TCP).run();
             case "quic" -> new FetchBench(folder.resolve("quic"), table, Transport.QUIC).run();
+            case "noise" -> new FetchBench(folder.resolve("noise"), table, Transport.NOISE).run();
             case "swap" -> new SwapBench(folder.resolve("swap"), table).run();
             case "raft" -> new RaftBench(folder.resolve("raft"), table).run();
             case "lookup" -> new LookupBench(folder.resolve("lookup"), table).run();
@@ -107,6 +110,11 @@ public final class Bench {
             case "daily" -> new DailyBench(folder.resolve("daily"), table).run();
             default -> throw new IllegalArgumentException("no part " + part + "; there are " + PARTS);
         }
+    }
+
+    /** Brings to the disk what any program left to the system, which else would do so while the next one is measured. */
+    static void sync(Path folder) {
+        ForeignProcess.run(folder, Map.of(), List.of("sync"));
     }
 
     /** Classes are archived in the background at first use; here that would be counted. */

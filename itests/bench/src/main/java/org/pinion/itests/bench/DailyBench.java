@@ -36,8 +36,7 @@ import org.pinion.itests.testkit.TestPeer;
  */
 final class DailyBench {
     private static final int PINS = 200_000;
-    private static final int STARTS = 3;
-    private static final int LISTINGS = 3;
+    private static final int ROUNDS = 5;
     private static final int PINNED = 200;
     private static final int STATUSES = 2_000;
     private static final int WARM_UP_MEGABYTES = 64;
@@ -86,7 +85,7 @@ final class DailyBench {
         Map<String, Double> figures = new LinkedHashMap<>();
         peer.start(); // the first start makes caches
         peer.stop();
-        figures.put("start to the first answer", Bench.median(STARTS, () -> {
+        figures.put("start to the first answer", Bench.median(ROUNDS, () -> {
             double seconds = Bench.seconds(peer::start);
             peer.awaitReady();
             peer.stop();
@@ -94,7 +93,7 @@ final class DailyBench {
         }));
         peer.start();
         add(peer, WARM_UP_MEGABYTES);
-        figures.put("add of " + MEGABYTES + " MB", add(peer, MEGABYTES));
+        figures.put("add of " + MEGABYTES + " MB", Bench.median(ROUNDS, () -> add(peer, MEGABYTES)));
         figures.put("status of one pin", status(peer));
         peer.stop();
         figures.put(
@@ -102,7 +101,9 @@ final class DailyBench {
                 Bench.seconds(() -> peer.command("state", "import", "-f", lines.toString())));
         Path copy = folder.resolve("copy.jsonl");
         figures.put(
-                "state export of them", Bench.seconds(() -> peer.command("state", "export", "-f", copy.toString())));
+                "state export of them",
+                Bench.median(
+                        ROUNDS, () -> Bench.seconds(() -> peer.command("state", "export", "-f", copy.toString()))));
         peer.start();
         figures.put("list of all pins", listing(peer, "/allocations"));
         figures.put("status of all pins", listing(peer, "/pins"));
@@ -113,7 +114,7 @@ final class DailyBench {
     }
 
     private static double listing(Peer peer, String path) throws Exception {
-        return Bench.median(LISTINGS, () -> {
+        return Bench.median(ROUNDS, () -> {
             Listing listing = Listing.of(peer.apiPort(), path);
             if (listing.lines() < PINS) {
                 throw new IllegalStateException(path + " gave " + listing.lines() + " lines\n" + peer.log());
@@ -134,18 +135,20 @@ final class DailyBench {
                     return waiting == 0 ? "" : waiting + " pins wait";
                 },
                 peer::log);
-        ask(peer, STATUSES / 2);
-        return Bench.seconds(() -> ask(peer, STATUSES)) / STATUSES;
-    }
-
-    private static void ask(Peer peer, int times) throws IOException, InterruptedException {
-        for (int i = 0; i < times; i++) {
-            Listing.of(peer.apiPort(), "/pins/" + PinClient.cid(i % PINNED));
-        }
+        return 1
+                / Bench.median(
+                        ROUNDS,
+                        () -> PinLoad.perSecond(
+                                peer.apiPort(),
+                                1,
+                                STATUSES,
+                                new AtomicInteger(),
+                                number -> "GET /pins/" + PinClient.cid(number % PINNED)));
     }
 
     private double add(Peer peer, int megabytes) throws IOException {
         Path file = RandomFile.make(folder.resolve("file"), megabytes, ++seed);
+        Bench.sync(folder);
         String host = "/ip4/127.0.0.1/tcp/" + peer.apiPort();
         return Bench.seconds(
                 () -> Program.ours(Map.of(), folder, "ipfs-cluster-ctl", "--host", host, "add", "-Q", file.toString())

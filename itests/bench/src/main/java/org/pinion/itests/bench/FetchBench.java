@@ -23,18 +23,20 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** One large file that two Kubo daemons have, fetched over bitswap: by another Kubo daemon, and by the embedded node. */
+/** Files of a gigabyte that two Kubo daemons have, fetched over bitswap: by another Kubo daemon, and by the embedded node. */
 final class FetchBench {
     private static final int WARM_UP = 128;
-    private static final int FILES = 4;
-    private static final int MEGABYTES = 256;
+    private static final int FILES = 3;
+    private static final int MEGABYTES = 1024;
 
     /** How the nodes are connected. */
     enum Transport {
         /** What they take when both are there. */
         QUIC("/ip4/127.0.0.1/udp/%d/quic-v1"),
-        /** With TLS or Noise, and yamux. */
-        TCP("/ip4/127.0.0.1/tcp/%d");
+        /** With TLS and yamux. */
+        TCP("/ip4/127.0.0.1/tcp/%d"),
+        /** TCP with nodes that know no TLS. */
+        NOISE("/ip4/127.0.0.1/tcp/%d");
 
         private final String address;
 
@@ -62,8 +64,11 @@ final class FetchBench {
         return new KuboNode(binary, folder.resolve(name), config -> {
             config.withObject("/Addresses").putArray("Swarm").add(transport.address());
             config.withObject("/Swarm/Transports/Network")
-                    .put("TCP", transport == Transport.TCP)
+                    .put("TCP", transport != Transport.QUIC)
                     .put("QUIC", transport == Transport.QUIC);
+            if (transport == Transport.NOISE) {
+                config.withObject("/Swarm/Transports/Security").put("TLS", false);
+            }
         });
     }
 
@@ -98,17 +103,30 @@ final class FetchBench {
             double before = ProcessUse.cpuSeconds(peer.pid());
             double theirSeconds = 0;
             double ourSeconds = 0;
+            double theirSync = 0;
+            double ourSync = 0;
+            Bench.sync(folder);
             for (String cid : cids) {
                 // in turns: what else the machine does hits both
                 theirSeconds += pin(other.apiPort(), cid);
+                theirSync += Bench.seconds(() -> Bench.sync(folder));
                 ourSeconds += pin(rpc, cid);
+                ourSync += Bench.seconds(() -> Bench.sync(folder));
             }
             double theirs = FILES * MEGABYTES / theirSeconds;
             double ours = FILES * MEGABYTES / ourSeconds;
             table.row("pin of 1 GB that two Kubos have, over " + transport + ", by another Kubo", "MB/s", theirs);
             table.row("pin of 1 GB that two Kubos have, over " + transport + ", by the embedded node", "MB/s", ours);
             table.row("    of what Kubo does", "%", 100 * ours / theirs);
-            table.row("    the daemon's processor time for it", "s", ProcessUse.cpuSeconds(peer.pid()) - before);
+            // Kubo answers before its blocks are on disk
+            table.row(
+                    "    the same until both have it on disk",
+                    "%",
+                    100 * (theirSeconds + theirSync) / (ourSeconds + ourSync));
+            table.row(
+                    "    the daemon's processor time for it",
+                    "s",
+                    (ProcessUse.cpuSeconds(peer.pid()) - before) / FILES);
             table.row("    memory at most (VmHWM)", "MB", ProcessUse.megabytes(peer.pid(), "VmHWM"));
             peer.stop();
         }

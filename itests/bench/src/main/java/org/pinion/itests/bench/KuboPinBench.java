@@ -28,9 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.TestPeer;
 
-/** Pins of small blocks that a Kubo daemon has already: a peer of the reference and one of ours beside the same Kubo. */
+/** Pins of small blocks that the IPFS node has already: a peer of the reference and one of ours beside one Kubo, and one without. */
 final class KuboPinBench {
     private static final int PINS = 10_000;
     private static final int WARM_UP = 2_000;
@@ -54,19 +54,40 @@ final class KuboPinBench {
             return;
         }
         others.get().besideKubo(folder, (kubo, theirs, ours) -> {
-            store(kubo, 2 * (PINS + WARM_UP));
+            store(kubo.apiPort(), 2 * PINS + 3 * WARM_UP);
             AtomicInteger next = new AtomicInteger();
             pinned(theirs.apiPort(), WARM_UP, next, theirs::log);
             pinned(ours.apiPort(), WARM_UP, next, ours::log);
             measure("the reference", theirs.apiPort(), theirs.pid(), next, theirs::log);
-            measure("ours", ours.apiPort(), ours.pid(), next, ours::log);
+            measure("ours beside Kubo", ours.apiPort(), ours.pid(), next, ours::log);
+            table.row(
+                    "pins that Kubo takes when it is asked directly",
+                    "pins/s",
+                    PinLoad.perSecond(
+                            kubo.apiPort(),
+                            CLIENTS,
+                            WARM_UP,
+                            next,
+                            number -> "POST /api/v0/pin/add?arg=" + Pins.cid(number)));
         });
+        int rpc = TestPeer.freePort();
+        try (TestPeer inside = new TestPeer("inside", folder.resolve("inside"))
+                .init(
+                        "",
+                        json -> json.withObject("/api/kuborpc")
+                                .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc))) {
+            inside.start();
+            store(rpc, PINS + WARM_UP);
+            AtomicInteger next = new AtomicInteger();
+            pinned(inside.apiPort(), WARM_UP, next, inside::log);
+            measure("IPFS node inside", inside.apiPort(), inside.pid(), next, inside::log);
+        }
     }
 
     private void measure(String who, int apiPort, long pid, AtomicInteger next, Supplier<String> log) throws Exception {
         double before = ProcessUse.cpuSeconds(pid);
         double seconds = pinned(apiPort, PINS, next, log);
-        table.row("pins beside Kubo until Kubo has them, " + who, "pins/s", PINS / seconds);
+        table.row("pins until the IPFS node has them,  " + who, "pins/s", PINS / seconds);
         table.row(
                 "    the daemon's processor time for a pin", "ms", (ProcessUse.cpuSeconds(pid) - before) / PINS * 1e3);
     }
@@ -92,10 +113,10 @@ final class KuboPinBench {
         return seconds;
     }
 
-    /** Puts the blocks of the first numbers into Kubo. */
-    private static void store(KuboNode kubo, int count) throws IOException, InterruptedException {
+    /** Puts the blocks of the first numbers into an IPFS node. */
+    private static void store(int rpcPort, int count) throws IOException, InterruptedException {
         HttpClient client = HttpClient.newHttpClient();
-        URI put = URI.create("http://127.0.0.1:" + kubo.apiPort() + "/api/v0/block/put?cid-codec=raw");
+        URI put = URI.create("http://127.0.0.1:" + rpcPort + "/api/v0/block/put?cid-codec=raw");
         for (int from = 0; from < count; from += BLOCKS_AT_ONCE) {
             ByteArrayOutputStream body = new ByteArrayOutputStream();
             for (int number = from; number < Math.min(count, from + BLOCKS_AT_ONCE); number++) {

@@ -16,9 +16,6 @@ package org.pinion.itests.bench;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 
 /**
  * One listing.
@@ -28,15 +25,11 @@ import java.net.http.HttpResponse;
  * @param lines how many lines came
  */
 record Listing(double firstByteSeconds, double seconds, int lines) {
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    static Listing of(int port, String path) throws IOException, InterruptedException {
+    static Listing of(int port, String path) throws IOException {
         long start = System.nanoTime();
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .build();
-        HttpResponse<InputStream> response = CLIENT.send(request, HttpResponse.BodyHandlers.ofInputStream());
-        try (InputStream body = response.body()) {
+        try (InputStream body =
+                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
             byte[] buffer = new byte[1 << 16];
             int lines = 0;
             int read = body.read(buffer);

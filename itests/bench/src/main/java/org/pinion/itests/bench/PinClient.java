@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -52,10 +53,15 @@ final class PinClient implements AutoCloseable {
         answer();
     }
 
-    /** Pins that nobody had before, as many a second. */
+    /** Pins that nobody had before, of content that the IPFS node has, as many a second. */
     double perSecond(int port, int clients, int count) throws IOException {
+        return perSecond(port, clients, count, true);
+    }
+
+    /** The same; pins of content that is not {@code atHand} stay queued, and make no work beside their acknowledgement. */
+    double perSecond(int port, int clients, int count, boolean atHand) throws IOException {
         OutputStream out = process.getOutputStream();
-        String request = port + " " + clients + " " + count + " " + next.getAndAdd(count) + "\n";
+        String request = port + " " + clients + " " + count + " " + next.getAndAdd(count) + " " + atHand + "\n";
         out.write(request.getBytes(StandardCharsets.UTF_8));
         out.flush();
         return Double.parseDouble(answer());
@@ -71,10 +77,10 @@ final class PinClient implements AutoCloseable {
 
     /** A raw block of eight bytes that is its own CID: every IPFS node has it. */
     static String cid(int number) {
-        return String.format("f01550008%016x", number);
+        return "f01550008" + HexFormat.of().toHexDigits((long) number);
     }
 
-    /** Answers requests of lines like {@code port clients count firstNumber} with pins a second. */
+    /** Answers requests of lines like {@code port clients count firstNumber atHand} with pins a second. */
     public static void main(String[] none) throws Exception {
         try (ServerSocket nobody = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> answerAll(nobody));
@@ -91,7 +97,7 @@ final class PinClient implements AutoCloseable {
                     Integer.parseInt(words[1]),
                     Integer.parseInt(words[2]),
                     new AtomicInteger(Integer.parseInt(words[3])),
-                    PinClient::cid,
+                    Boolean.parseBoolean(words[4]) ? PinClient::cid : Pins::cid,
                     ""));
         }
     }

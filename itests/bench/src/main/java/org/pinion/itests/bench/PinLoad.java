@@ -38,6 +38,12 @@ final class PinLoad {
     static double perSecond(
             int port, int clients, int count, AtomicInteger next, IntFunction<String> cids, String options)
             throws Exception {
+        return perSecond(port, clients, count, next, number -> "POST /pins/" + cids.apply(number) + options);
+    }
+
+    /** The same for any requests without a body, each a method and a path. */
+    static double perSecond(int port, int clients, int count, AtomicInteger next, IntFunction<String> requests)
+            throws Exception {
         int end = next.get() + count;
         List<Thread> threads = new ArrayList<>();
         List<Throwable> failures = java.util.Collections.synchronizedList(new ArrayList<>());
@@ -48,7 +54,7 @@ final class PinLoad {
                     socket.setTcpNoDelay(true);
                     InputStream in = new BufferedInputStream(socket.getInputStream());
                     for (int number = next.getAndIncrement(); number < end; number = next.getAndIncrement()) {
-                        pin(socket.getOutputStream(), in, cids.apply(number) + options);
+                        ask(socket.getOutputStream(), in, requests.apply(number));
                     }
                 } catch (IOException | RuntimeException failed) {
                     failures.add(failed);
@@ -62,18 +68,18 @@ final class PinLoad {
         }
         next.set(end);
         if (!failures.isEmpty()) {
-            throw new IllegalStateException("pin failed", failures.get(0));
+            throw new IllegalStateException("a request failed", failures.get(0));
         }
         return count / ((System.nanoTime() - start) / 1e9);
     }
 
-    private static void pin(OutputStream out, InputStream in, String pin) throws IOException {
-        out.write(("POST /pins/" + pin + " HTTP/1.1\r\n" + "Host: 127.0.0.1\r\nContent-Length: 0\r\n\r\n")
+    private static void ask(OutputStream out, InputStream in, String request) throws IOException {
+        out.write((request + " HTTP/1.1\r\n" + "Host: 127.0.0.1\r\nContent-Length: 0\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII));
         out.flush();
         String status = line(in);
         if (!status.contains(" 200 ")) {
-            throw new IOException("pin " + pin + ": " + status);
+            throw new IOException(request + ": " + status);
         }
         int length = -1;
         boolean chunked = false;

@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Rest;
@@ -35,6 +35,12 @@ import org.pinion.itests.testkit.TestPeer;
 final class RaftBench {
     private static final int PEERS = 3;
     private static final int PINS = 200_000;
+    private static final int CLIENTS = 32;
+    private static final int ROUNDS = 3;
+    private static final int WARM_UP = 20_000;
+    private static final int ONE = 500;
+    private static final int MANY = 15_000;
+
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final Path folder;
@@ -48,13 +54,25 @@ final class RaftBench {
     void run() throws Exception {
         joining();
         Optional<Others> others = Others.find("raft of the reference");
-        if (others.isEmpty()) {
-            ours(json -> {});
-            return;
+        try (PinClient client = new PinClient()) {
+            for (boolean atHand : List.of(true, false)) {
+                Load load = new Load(client, atHand);
+                if (others.isEmpty()) {
+                    ours(load, json -> {});
+                    continue;
+                }
+                try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo-" + atHand)).awaitReady()) {
+                    Samples reference = theirs(load, others.get().reference(), kubo);
+                    ours(load, json -> Others.useKubo(json, kubo)).printOver(table, reference);
+                }
+            }
         }
-        try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo")).awaitReady()) {
-            ours(json -> Others.useKubo(json, kubo));
-            theirs(others.get().reference(), kubo);
+    }
+
+    /** Pins of content that the IPFS node has, or that nobody has. */
+    private record Load(PinClient client, boolean atHand) {
+        double perSecond(int port, int clients, int count) throws IOException {
+            return client.perSecond(port, clients, count, atHand);
         }
     }
 
@@ -73,11 +91,11 @@ final class RaftBench {
     }
 
     /** With the IPFS node that {@code node} sets. */
-    private void ours(Consumer<ObjectNode> node) throws Exception {
+    private Samples ours(Load load, Consumer<ObjectNode> node) throws Exception {
         List<TestPeer> peers = new ArrayList<>();
         try {
             for (int i = 0; i < PEERS; i++) {
-                peers.add(peer("ours" + i));
+                peers.add(peer("ours" + i + "-" + load.atHand));
             }
             List<String> ids = peers.stream().map(TestPeer::id).toList();
             peers.forEach(peer -> {
@@ -96,22 +114,33 @@ final class RaftBench {
                     .orElseThrow();
             TestPeer follower =
                     peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            AtomicInteger next = new AtomicInteger();
-            PinLoad.perSecond(leader.apiPort(), 32, 40_000, next); // warms the compiler
-            PinLoad.perSecond(follower.apiPort(), 32, 20_000, next);
-            PinLoad.perSecond(leader.apiPort(), 1, 2_000, next);
-            rows("raft", leader.apiPort(), follower.apiPort(), 1000, 20_000, next);
-            table.row("    memory at most of the leader (VmHWM)", "MB", ProcessUse.megabytes(leader.pid(), "VmHWM"));
+            for (TestPeer peer : List.of(leader, follower)) {
+                load.perSecond(peer.apiPort(), CLIENTS, WARM_UP);
+                load.perSecond(peer.apiPort(), 1, ONE);
+            }
+            Samples samples = measure("ours", load, List.of(leader.apiPort(), follower.apiPort()), MANY);
+            load.perSecond(leader.apiPort(), CLIENTS, PINS - 2 * (WARM_UP + ONE + ROUNDS * (ONE + MANY)));
+            table.row(
+                    "    memory at most of the leader with " + PINS + " pins (VmHWM)",
+                    "MB",
+                    ProcessUse.megabytes(leader.pid(), "VmHWM"));
+            return samples;
         } finally {
             peers.forEach(TestPeer::close);
         }
     }
 
-    private void rows(String whose, int leader, int follower, int one, int many, AtomicInteger next) throws Exception {
-        table.row(whose + ", leader, 1 client", "pins/s", PinLoad.perSecond(leader, 1, one, next));
-        table.row(whose + ", leader, 32 clients", "pins/s", PinLoad.perSecond(leader, 32, many, next));
-        table.row(whose + ", follower, 1 client", "pins/s", PinLoad.perSecond(follower, 1, one, next));
-        table.row(whose + ", follower, 32 clients", "pins/s", PinLoad.perSecond(follower, 32, many, next));
+    private Samples measure(String who, Load load, List<Integer> leaderAndFollower, int many) throws IOException {
+        Samples samples = new Samples(who);
+        for (int turn = 0; turn < 2 * ROUNDS; turn++) {
+            int port = leaderAndFollower.get(turn % 2);
+            String what = "raft, content " + (load.atHand ? "at hand" : "nowhere")
+                    + (turn % 2 == 0 ? ", leader, " : ", follower, ");
+            samples.add(what + "1 client", load.perSecond(port, 1, ONE));
+            samples.add(what + CLIENTS + " clients", load.perSecond(port, CLIENTS, many));
+        }
+        samples.print(table, "pins/s");
+        return samples;
     }
 
     private void joining() throws Exception {
@@ -135,14 +164,14 @@ final class RaftBench {
         }
     }
 
-    /** The peer that is started first and waited for leads, as the others are told to wait for it. */
-    private void theirs(Path reference, KuboNode kubo) throws Exception {
+    private Samples theirs(Load load, Path reference, KuboNode kubo) throws Exception {
         List<ReferencePeer> peers = new ArrayList<>();
         try {
             List<String> ids = new ArrayList<>();
             List<String> addresses = new ArrayList<>();
             for (int i = 0; i < PEERS; i++) {
-                ReferencePeer peer = new ReferencePeer(reference, folder.resolve("theirs" + i), kubo, "raft");
+                ReferencePeer peer =
+                        new ReferencePeer(reference, folder.resolve("theirs" + i + "-" + load.atHand), kubo, "raft");
                 peers.add(peer);
                 ids.add(peer.id());
                 addresses.add(peer.clusterAddress());
@@ -154,14 +183,16 @@ final class RaftBench {
                         addresses.stream().filter(one -> !one.equals(own)).toArray(String[]::new));
             }
             peers.forEach(ReferencePeer::awaitAnswer);
-            ReferencePeer leader = peers.stream()
-                    .filter(peer -> peer.log().contains("entering leader state"))
-                    .findFirst()
-                    .orElse(peers.get(0));
+            String leads = Pattern.compile("Raft Leader: (\\w+)")
+                    .matcher(peers.get(0).log())
+                    .results()
+                    .reduce((earlier, later) -> later)
+                    .orElseThrow()
+                    .group(1);
+            ReferencePeer leader = peers.get(ids.indexOf(leads));
             ReferencePeer follower =
                     peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            AtomicInteger next = new AtomicInteger();
-            rows("raft of the reference", leader.apiPort(), follower.apiPort(), 500, 3000, next);
+            return measure("the reference", load, List.of(leader.apiPort(), follower.apiPort()), MANY / 5);
         } finally {
             peers.forEach(ReferencePeer::close);
         }
