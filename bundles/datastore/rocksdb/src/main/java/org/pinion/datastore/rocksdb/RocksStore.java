@@ -225,7 +225,7 @@ final class RocksStore implements OpenDatastore {
                 case SYNC -> {
                     long before = db.getLatestSequenceNumber();
                     db.write(syncWrites, changes);
-                    syncs.reached(before);
+                    syncs.written(before);
                 }
                 case LATER -> db.write(laterWrites, changes);
                 case UNLOGGED -> {

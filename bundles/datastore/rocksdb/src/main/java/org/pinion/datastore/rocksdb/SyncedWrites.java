@@ -25,6 +25,14 @@ final class SyncedWrites {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition further = lock.newCondition();
     private long synced;
+    /** Whether nobody made a synced write since a wait was in vain: the next one would be, too. */
+    private volatile boolean quiet;
+
+    /** A synced write has brought everything up to a sequence number to the disk; more such writes may follow. */
+    void written(long sequence) {
+        quiet = false;
+        reached(sequence);
+    }
 
     /** Everything up to a sequence number is on disk. */
     void reached(long sequence) {
@@ -45,7 +53,8 @@ final class SyncedWrites {
         lock.lock();
         try {
             while (synced < sequence) {
-                if (left <= 0) {
+                if (left <= 0 || quiet) {
+                    quiet = true;
                     return false;
                 }
                 left = further.awaitNanos(left);

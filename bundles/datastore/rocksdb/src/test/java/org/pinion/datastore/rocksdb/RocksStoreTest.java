@@ -83,6 +83,16 @@ class RocksStoreTest extends DatastoreContract {
     }
 
     @Test
+    void nobodyWaitsAgainForWritersThatAreNotThere() {
+        store.write(new WriteBatch().put(Space.PINS, key(1), key(1)), Durability.LATER);
+        store.sync(Duration.ofMillis(1));
+        store.write(new WriteBatch().put(Space.PINS, key(2), key(2)), Durability.LATER);
+
+        assertThat(CompletableFuture.runAsync(() -> store.sync(Duration.ofDays(1))))
+                .succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
     void unloggedWritesAreReadAtOnceAndInTheFilesAfterASync() throws Exception {
         store.write(new WriteBatch().put(Space.BLOCKS, key(1), key(7)), Durability.UNLOGGED);
         assertThat(store.get(Space.BLOCKS, key(1))).containsExactly(7);
