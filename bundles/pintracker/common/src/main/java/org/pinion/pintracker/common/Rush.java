@@ -25,7 +25,7 @@ import java.util.function.DoubleSupplier;
  * tracker's lane.
  */
 final class Rush {
-    /** In a rush one pin begins in this time, and changes are taken up as often. */
+    /** In a rush changes are taken up once in this time. */
     static final Duration STEP = Duration.ofMillis(50);
 
     /** A pin that has waited for so long lets nobody go first. */
@@ -36,6 +36,9 @@ final class Rush {
 
     /** So many changes beyond that rate are none yet. */
     static final int FEW = 50;
+
+    /** In a rush one pin begins in this time: alone, with every thread to wake, it costs as much as thirty acknowledgements. */
+    private static final long BEGIN_NANOS = 5 * STEP.toNanos();
 
     private static final long SILENCE_NANOS = 2 * STEP.toNanos();
 
@@ -86,7 +89,7 @@ final class Rush {
      * @param longestWait of all pins that wait
      */
     boolean admits(Duration longestWait, long now) {
-        if (isOn(now) && now - lastBegin < STEP.toNanos() && longestWait.compareTo(LONGEST_WAIT) < 0) {
+        if (isOn(now) && now - lastBegin < BEGIN_NANOS && longestWait.compareTo(LONGEST_WAIT) < 0) {
             return false;
         }
         lastBegin = now;
