@@ -127,7 +127,8 @@ public final class Bench {
 
     /** Start, idle memory, commands and add on an empty peer. */
     private void small() throws Exception {
-        try (TestPeer peer = new TestPeer("bench", folder.resolve("small")).init(TestCluster.SECRET, json -> {})) {
+        try (TestPeer peer =
+                new TestPeer("bench", folder.resolve("small")).initUnhurried(TestCluster.SECRET, json -> {})) {
             peer.start(); // the first start makes caches
             peer.stop();
             starts(peer);
@@ -164,7 +165,7 @@ public final class Bench {
     /** Listing a large pin set, made by the offline import. */
     private void large() throws Exception {
         try (TestPeer peer =
-                new TestPeer("bench-large", folder.resolve("large")).init(TestCluster.SECRET, json -> {})) {
+                new TestPeer("bench-large", folder.resolve("large")).initUnhurried(TestCluster.SECRET, json -> {})) {
             Path lines = folder.resolve("pins.jsonl");
             try (OutputStream out = Files.newOutputStream(lines)) {
                 Pins.writeExport(out, PINS);

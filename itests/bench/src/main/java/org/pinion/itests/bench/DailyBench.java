@@ -77,7 +77,7 @@ final class DailyBench {
     }
 
     private TestPeer ours(String name, Consumer<ObjectNode> change) {
-        return new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, change);
+        return new TestPeer(name, folder.resolve(name)).initUnhurried(TestCluster.SECRET, change);
     }
 
     /** Seconds, or megabytes of memory: less is better. */

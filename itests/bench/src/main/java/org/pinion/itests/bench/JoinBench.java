@@ -13,7 +13,6 @@
  */
 package org.pinion.itests.bench;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -147,10 +146,7 @@ final class JoinBench {
     private TestPeer peer(String name) {
         // the reference's own intervals: heads have to come because we came, and nobody looks through all pins
         // meanwhile
-        return new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
-            ((ObjectNode) json.at("/consensus/crdt")).put("rebroadcast_interval", "1m");
-            ((ObjectNode) json.get("cluster")).put("pin_recover_interval", "12m");
-        });
+        return new TestPeer(name, folder.resolve(name)).initUnhurried(TestCluster.SECRET, json -> {});
     }
 
     private static void awaitLog(TestPeer peer, String line) {

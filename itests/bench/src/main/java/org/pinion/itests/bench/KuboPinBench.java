@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Pins of small blocks that the IPFS node has already: a peer of the reference and one of ours beside one Kubo, and one without. */
@@ -72,7 +73,7 @@ final class KuboPinBench {
         });
         int rpc = TestPeer.freePort();
         try (TestPeer inside = new TestPeer("inside", folder.resolve("inside"))
-                .init(
+                .initUnhurried(
                         "",
                         json -> json.withObject("/api/kuborpc")
                                 .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc))) {
@@ -100,6 +101,12 @@ final class KuboPinBench {
                 "all pinned",
                 LIMIT,
                 () -> {
+                    // to list thousands that wait, again and again, would be most of the work
+                    String last = Rest.send("GET", apiPort, "/pins/" + Pins.cid(next.get() - 1) + "?local=true")
+                            .body();
+                    if (last.contains("pin_queued")) {
+                        return last;
+                    }
                     int waiting = Listing.of(apiPort, "/pins?local=true&filter=queued,pinning")
                             .lines();
                     return waiting == 0 ? "" : waiting + " pins wait";

@@ -48,7 +48,7 @@ record Others(Path reference, Path kubo) {
     void besideKubo(Path folder, Comparison comparison) throws Exception {
         try (KuboNode daemon = new KuboNode(kubo, folder.resolve("kubo")).awaitReady();
                 TestPeer ours = new TestPeer("ours", folder.resolve("ours"))
-                        .init(TestCluster.SECRET, json -> useKubo(json, daemon));
+                        .initUnhurried(TestCluster.SECRET, json -> useKubo(json, daemon));
                 ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("theirs"), daemon)) {
             theirs.startWithoutWaiting().awaitAnswer();
             ours.start();

@@ -51,8 +51,8 @@ final class PinBench {
         try (PinClient client = new PinClient()) {
             for (int round = 0; round < ROUNDS; round++) {
                 Path place = Files.createDirectories(folder.resolve("round" + round));
-                try (TestPeer embedded =
-                        new TestPeer("embedded", place.resolve("embedded")).init(TestCluster.SECRET, json -> {})) {
+                try (TestPeer embedded = new TestPeer("embedded", place.resolve("embedded"))
+                        .initUnhurried(TestCluster.SECRET, json -> {})) {
                     measure(client, Peer.of(embedded), WARM_UP, inside);
                 }
                 if (others.isPresent()) {
@@ -70,7 +70,7 @@ final class PinBench {
     private void besideKubo(PinClient client, Others others, Path place) throws Exception {
         try (KuboNode kubo = new KuboNode(others.kubo(), place.resolve("kubo")).awaitReady();
                 TestPeer ours = new TestPeer("ours", place.resolve("ours"))
-                        .init(TestCluster.SECRET, json -> Others.useKubo(json, kubo));
+                        .initUnhurried(TestCluster.SECRET, json -> Others.useKubo(json, kubo));
                 ReferencePeer theirs = new ReferencePeer(others.reference(), place.resolve("theirs"), kubo)) {
             measure(client, Peer.of(theirs), FIRST, reference); // it has no compiler to warm
             measure(client, Peer.of(ours), WARM_UP, beside);

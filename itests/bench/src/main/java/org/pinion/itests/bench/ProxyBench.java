@@ -48,11 +48,12 @@ final class ProxyBench {
         }
         int proxyPort = TestPeer.freePort();
         try (KuboNode kubo = new KuboNode(binary.get(), folder.resolve("kubo")).awaitReady();
-                TestPeer peer = new TestPeer("proxy", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
-                    ObjectNode proxy = ((ObjectNode) json.get("api")).putObject("ipfsproxy");
-                    proxy.put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + proxyPort);
-                    proxy.put("node_multiaddress", kubo.apiAddress());
-                })) {
+                TestPeer peer = new TestPeer("proxy", folder.resolve("peer"))
+                        .initUnhurried(TestCluster.SECRET, json -> {
+                            ObjectNode proxy = ((ObjectNode) json.get("api")).putObject("ipfsproxy");
+                            proxy.put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + proxyPort);
+                            proxy.put("node_multiaddress", kubo.apiAddress());
+                        })) {
             peer.start();
             int kuboPort = kubo.apiPort();
             String cid = add(kuboPort);

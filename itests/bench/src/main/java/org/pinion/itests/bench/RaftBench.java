@@ -36,6 +36,7 @@ final class RaftBench {
     private static final int PEERS = 3;
     private static final int PINS = 200_000;
     private static final int CLIENTS = 32;
+    private static final int TURNS = 3;
     private static final int ROUNDS = 3;
     private static final int WARM_UP = 20_000;
     private static final int ONE = 500;
@@ -55,47 +56,58 @@ final class RaftBench {
         joining();
         Optional<Others> others = Others.find("raft of the reference");
         try (PinClient client = new PinClient()) {
-            for (boolean atHand : List.of(true, false)) {
-                Load load = new Load(client, atHand);
-                if (others.isEmpty()) {
-                    ours(load, json -> {});
-                    continue;
-                }
-                try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo-" + atHand)).awaitReady()) {
-                    Samples reference = theirs(load, others.get().reference(), kubo);
-                    ours(load, json -> Others.useKubo(json, kubo)).printOver(table, reference);
-                }
+            compare(client, others, true, TURNS);
+            compare(client, others, false, 1);
+        }
+    }
+
+    /** New clusters of both kinds in turns: what else the machine does hits both. */
+    private void compare(PinClient client, Optional<Others> others, boolean atHand, int turns) throws Exception {
+        Samples ours = new Samples("ours");
+        Samples reference = new Samples("the reference");
+        for (int turn = 0; turn < turns; turn++) {
+            Load load = new Load(client, atHand, turn);
+            if (others.isEmpty()) {
+                ours(load, json -> {}, ours);
+                continue;
             }
+            try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve(load.name("kubo"))).awaitReady()) {
+                theirs(load, others.get().reference(), kubo, reference);
+                ours(load, json -> Others.useKubo(json, kubo), ours);
+            }
+        }
+        ours.print(table, "pins/s");
+        if (others.isPresent()) {
+            reference.print(table, "pins/s");
+            ours.printOver(table, reference);
         }
     }
 
     /** Pins of content that the IPFS node has, or that nobody has. */
-    private record Load(PinClient client, boolean atHand) {
+    private record Load(PinClient client, boolean atHand, int turn) {
+        String name(String who) {
+            return who + "-" + atHand + "-" + turn;
+        }
+
         double perSecond(int port, int clients, int count) throws IOException {
             return client.perSecond(port, clients, count, atHand);
         }
     }
 
-    /** The reference's own intervals, as tests have shorter ones. */
     private TestPeer peer(String name) {
-        return new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
+        return new TestPeer(name, folder.resolve(name)).initUnhurried(TestCluster.SECRET, json -> {
             ObjectNode consensus = (ObjectNode) json.get("consensus");
             consensus.remove("crdt");
             consensus.putObject("raft");
-            ObjectNode cluster = (ObjectNode) json.get("cluster");
-            cluster.put("pin_recover_interval", "12m");
-            cluster.put("monitor_ping_interval", "15s");
-            ((ObjectNode) json.at("/monitor/pubsubmon")).put("check_interval", "15s");
-            json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "30s"));
         });
     }
 
     /** With the IPFS node that {@code node} sets. */
-    private Samples ours(Load load, Consumer<ObjectNode> node) throws Exception {
+    private void ours(Load load, Consumer<ObjectNode> node, Samples samples) throws Exception {
         List<TestPeer> peers = new ArrayList<>();
         try {
             for (int i = 0; i < PEERS; i++) {
-                peers.add(peer("ours" + i + "-" + load.atHand));
+                peers.add(peer(load.name("ours" + i)));
             }
             List<String> ids = peers.stream().map(TestPeer::id).toList();
             peers.forEach(peer -> {
@@ -118,20 +130,22 @@ final class RaftBench {
                 load.perSecond(peer.apiPort(), CLIENTS, WARM_UP);
                 load.perSecond(peer.apiPort(), 1, ONE);
             }
-            Samples samples = measure("ours", load, List.of(leader.apiPort(), follower.apiPort()), MANY);
+            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), MANY);
+            if (load.turn > 0) {
+                return;
+            }
             load.perSecond(leader.apiPort(), CLIENTS, PINS - 2 * (WARM_UP + ONE + ROUNDS * (ONE + MANY)));
             table.row(
                     "    memory at most of the leader with " + PINS + " pins (VmHWM)",
                     "MB",
                     ProcessUse.megabytes(leader.pid(), "VmHWM"));
-            return samples;
         } finally {
             peers.forEach(TestPeer::close);
         }
     }
 
-    private Samples measure(String who, Load load, List<Integer> leaderAndFollower, int many) throws IOException {
-        Samples samples = new Samples(who);
+    private void measure(Samples samples, Load load, List<Integer> leaderAndFollower, int many) throws IOException {
+
         for (int turn = 0; turn < 2 * ROUNDS; turn++) {
             int port = leaderAndFollower.get(turn % 2);
             String what = "raft, content " + (load.atHand ? "at hand" : "nowhere")
@@ -139,8 +153,6 @@ final class RaftBench {
             samples.add(what + "1 client", load.perSecond(port, 1, ONE));
             samples.add(what + CLIENTS + " clients", load.perSecond(port, CLIENTS, many));
         }
-        samples.print(table, "pins/s");
-        return samples;
     }
 
     private void joining() throws Exception {
@@ -164,14 +176,14 @@ final class RaftBench {
         }
     }
 
-    private Samples theirs(Load load, Path reference, KuboNode kubo) throws Exception {
+    private void theirs(Load load, Path reference, KuboNode kubo, Samples samples) throws Exception {
         List<ReferencePeer> peers = new ArrayList<>();
         try {
             List<String> ids = new ArrayList<>();
             List<String> addresses = new ArrayList<>();
             for (int i = 0; i < PEERS; i++) {
                 ReferencePeer peer =
-                        new ReferencePeer(reference, folder.resolve("theirs" + i + "-" + load.atHand), kubo, "raft");
+                        new ReferencePeer(reference, folder.resolve(load.name("theirs" + i)), kubo, "raft");
                 peers.add(peer);
                 ids.add(peer.id());
                 addresses.add(peer.clusterAddress());
@@ -192,7 +204,7 @@ final class RaftBench {
             ReferencePeer leader = peers.get(ids.indexOf(leads));
             ReferencePeer follower =
                     peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            return measure("the reference", load, List.of(leader.apiPort(), follower.apiPort()), MANY / 5);
+            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), MANY / 5);
         } finally {
             peers.forEach(ReferencePeer::close);
         }

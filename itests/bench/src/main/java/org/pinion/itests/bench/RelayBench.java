@@ -58,8 +58,8 @@ final class RelayBench {
             return;
         }
         try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo")).awaitReady();
-                TestPeer ours =
-                        new TestPeer("ours", folder.resolve("ours")).init(TestCluster.SECRET, RelayBench::likeTheirs);
+                TestPeer ours = new TestPeer("ours", folder.resolve("ours"))
+                        .initUnhurried(TestCluster.SECRET, RelayBench::likeTheirs);
                 ReferencePeer one = new ReferencePeer(others.get().reference(), folder.resolve("one"), kubo);
                 ReferencePeer two = new ReferencePeer(others.get().reference(), folder.resolve("two"), kubo)) {
             ours.start();
@@ -98,13 +98,10 @@ final class RelayBench {
         }
     }
 
-    /** The intervals that the reference peers have, not the short ones of tests. */
+    /** The one interval that is changed in the reference peers. */
     private static void likeTheirs(ObjectNode json) {
-        ObjectNode cluster = (ObjectNode) json.get("cluster");
-        cluster.put("monitor_ping_interval", "15s");
-        cluster.put("pin_recover_interval", "12m");
+
         ((ObjectNode) json.at("/consensus/crdt")).put("rebroadcast_interval", "1s");
-        json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "30s"));
     }
 
     private static void load(ReferencePeer one, ReferencePeer two, String options, AtomicInteger next, int count)

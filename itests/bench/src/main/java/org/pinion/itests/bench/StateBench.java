@@ -39,7 +39,8 @@ final class StateBench {
     }
 
     void run() throws Exception {
-        try (TestPeer peer = new TestPeer("bench-state", folder.resolve("peer")).init(TestCluster.SECRET, json -> {})) {
+        try (TestPeer peer =
+                new TestPeer("bench-state", folder.resolve("peer")).initUnhurried(TestCluster.SECRET, json -> {})) {
             peer.start(); // the first start makes caches
             peer.stop();
             table.row("start of an empty peer", "s", start(peer));

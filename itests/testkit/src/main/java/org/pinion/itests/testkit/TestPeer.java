@@ -73,6 +73,14 @@ public final class TestPeer implements AutoCloseable {
 
     /** Makes the files with an embedded IPFS node, free loopback ports, short intervals, and what {@code change} does. */
     public TestPeer init(String secret, Consumer<ObjectNode> change) {
+        return initUnhurried(secret, json -> {
+            hurry(json, "1s");
+            change.accept(json);
+        });
+    }
+
+    /** The same with the intervals that users have, for measurements. */
+    public TestPeer initUnhurried(String secret, Consumer<ObjectNode> change) {
         environment.put("CLUSTER_SECRET", secret);
         service("init", "--ipfs", "embedded").expectSuccess();
         environment.remove("CLUSTER_SECRET");
@@ -82,7 +90,7 @@ public final class TestPeer implements AutoCloseable {
         changeConfiguration(json -> {
             ObjectNode cluster = (ObjectNode) json.get("cluster");
             cluster.putArray("listen_multiaddress").add("/ip4/127.0.0.1/tcp/" + clusterPort);
-            hurry(json, "1s");
+            cluster.put("mdns_interval", "0s");
             ObjectNode api = (ObjectNode) json.get("api");
             ((ObjectNode) api.get("restapi")).put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + apiPort);
             api.remove(List.of("ipfsproxy", "pinsvcapi", "kuborpc"));
