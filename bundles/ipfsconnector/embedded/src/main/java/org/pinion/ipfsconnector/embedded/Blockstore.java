@@ -57,6 +57,9 @@ final class Blockstore {
     private final Awaited awaited;
     private long nextKeep;
     private boolean collecting;
+    /** Takes back the rows of blocks that the datastore refused; stays until the disk has room for that. */
+    private @Nullable Runnable undo;
+
     /** Whether there may be blocks that a crash would lose. */
     private volatile boolean unsettled;
 
@@ -134,8 +137,12 @@ final class Blockstore {
             return settled;
         }
         byte[] value = datastore.get(Space.NODE, NodeRows.unsettled(hash));
-        // it may have become settled between the looks
-        return value == null ? settledEntry(hash) : NodeRows.entry(value);
+        if (value == null) {
+            // it may have become settled between the looks
+            return settledEntry(hash);
+        }
+        // the row comes before the block, which may yet be refused
+        return datastore.contains(Space.BLOCKS, hash.bytes()) ? NodeRows.entry(value) : null;
     }
 
     private @Nullable Entry settledEntry(Multihash hash) {
@@ -172,6 +179,7 @@ final class Blockstore {
         }
         gate.lock();
         try {
+            undoRefused();
             datastore.sync();
             UnsettledRows.forEach(
                     datastore,
@@ -205,6 +213,7 @@ final class Blockstore {
         long freshBytes = 0;
         gate.lock();
         try {
+            undoRefused();
             for (Block block : all) {
                 Multihash hash = block.cid().multihash();
                 if (hash.code() == Multihash.IDENTITY) {
@@ -226,8 +235,7 @@ final class Blockstore {
             // first the rows: after a crash they tell which blocks may be here
             count(batch, freshBytes, fresh.size());
             if (!unlogged.isEmpty()) {
-                unsettled = true;
-                datastore.write(unlogged, Durability.UNLOGGED);
+                writeUnlogged(unlogged, fresh, freshBytes);
             }
         } finally {
             gate.unlock();
@@ -236,6 +244,26 @@ final class Blockstore {
             if (fresh.contains(block.cid().multihash())) {
                 news.accept(block.cid());
             }
+        }
+    }
+
+    /** Blocks whose rows are written and counted. Inside the gate. */
+    private void writeUnlogged(WriteBatch unlogged, Set<Multihash> hashes, long theirBytes) {
+        unsettled = true;
+        undo = () -> {
+            WriteBatch rows = new WriteBatch();
+            hashes.forEach(hash -> rows.delete(Space.NODE, NodeRows.unsettled(hash)));
+            count(rows, -theirBytes, -hashes.size());
+        };
+        datastore.write(unlogged, Durability.UNLOGGED);
+        undo = null;
+    }
+
+    /** Inside the gate. */
+    private void undoRefused() {
+        if (undo != null) {
+            undo.run();
+            undo = null;
         }
     }
 

@@ -100,6 +100,24 @@ class LargeAddTest {
     }
 
     @Test
+    void blocksThatAFullDiskRefusedAreNotThoughtToBeThere() throws Exception {
+        List<Block> file = TestNode.file(2, 500_000, ImportOptions.DEFAULT);
+        Blockstore blocks = blocks();
+        store.refusesUnlogged = true;
+        assertThatThrownBy(() -> blocks.putUnlogged(file, null)).hasMessage("disk full");
+        assertThat(file).noneMatch(block -> blocks.contains(block.cid()));
+        blocks.settle();
+        assertThat(blocks.count()).isZero();
+
+        store.refusesUnlogged = false;
+        blocks.putUnlogged(file, null);
+        blocks.sync();
+
+        assertThat(file).allMatch(block -> blocks.get(block.cid()) != null);
+        assertThat(blocks.count()).isEqualTo(file.size());
+    }
+
+    @Test
     void pinOfWhatAnAddUnderWayHasPutIsDurable() throws Exception {
         List<Block> file = TestNode.file(3, LARGE, ImportOptions.DEFAULT);
         List<Block> more = TestNode.file(5, 3_000_000, ImportOptions.DEFAULT);

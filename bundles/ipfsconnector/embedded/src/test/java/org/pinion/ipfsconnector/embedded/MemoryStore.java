@@ -19,6 +19,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
@@ -29,6 +31,8 @@ final class MemoryStore implements Datastore {
     private final Map<Space, TreeMap<byte[], byte[]>> spaces = new EnumMap<>(Space.class);
 
     private final List<WriteBatch.Change> unlogged = new ArrayList<>();
+
+    volatile boolean refusesUnlogged;
 
     MemoryStore() {
         for (Space space : Space.values()) {
@@ -65,6 +69,9 @@ final class MemoryStore implements Datastore {
 
     @Override
     public synchronized void write(WriteBatch batch, Durability durability) {
+        if (refusesUnlogged && durability == Durability.UNLOGGED) {
+            throw new ClusterException(ErrorCode.STORAGE, "disk full");
+        }
         for (WriteBatch.Change change : batch.changes()) {
             TreeMap<byte[], byte[]> rows = spaces.get(change.space());
             if (durability == Durability.UNLOGGED) {
