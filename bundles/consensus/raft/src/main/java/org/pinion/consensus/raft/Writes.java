@@ -46,6 +46,9 @@ final class Writes {
     /** From so many callers on a group waits a moment for those who have just got their answers. */
     private static final int MANY = 8;
 
+    /** To answer one caller and read its next request takes a busy peer up to this. */
+    private static final Duration TURNAROUND = Duration.ofNanos(300_000);
+
     private static final Duration LEAST_GATHERING = Duration.ofMillis(2);
     private static final Duration MAX_GATHERING = Duration.ofMillis(20);
     private static final Duration LOOK_FOR_LEADER = Duration.ofMillis(20);
@@ -146,7 +149,8 @@ final class Writes {
 
     /**
      * Callers who write again as soon as they have their answers would else fall apart into small groups, and a group costs
-     * all peers the same, however small it is. So it may wait for as long as it pays: a part of what the last one took.
+     * all peers the same, however small it is. So it may wait for as long as it pays: a part of what the last one took,
+     * or the time that its callers need to come back.
      */
     private boolean gather() {
         Cancellable timer = gathering;
@@ -274,10 +278,8 @@ final class Writes {
 
     private void next(Group last) {
         underWay = null;
-        Duration half = Duration.ofNanos((nanos.getAsLong() - last.start) / 2);
-        patience = half.compareTo(LEAST_GATHERING) < 0
-                ? LEAST_GATHERING
-                : half.compareTo(MAX_GATHERING) > 0 ? MAX_GATHERING : half;
+        long worth = Math.max((nanos.getAsLong() - last.start) / 2, last.done.size() * TURNAROUND.toNanos());
+        patience = Duration.ofNanos(Math.max(LEAST_GATHERING.toNanos(), Math.min(worth, MAX_GATHERING.toNanos())));
         synchronized (queue) {
             callers = last.done.size() + queue.size();
         }

@@ -106,7 +106,7 @@ class WritesTest {
     }
 
     @Test
-    void nobodyIsWaitedForLongerThanHalfOfWhatTheLastGroupTook() {
+    void afterASlowGroupNobodyIsWaitedForLongerThanHalfOfWhatItTook() {
         write(1);
         write(HALF - 1);
         leader.agree();
@@ -122,6 +122,22 @@ class WritesTest {
         assertThat(leader.groups).containsExactly(1, HALF, 3);
         leader.agree();
         assertThat(writes.isIdle()).isTrue();
+    }
+
+    @Test
+    void manyCallersGetTheTimeToComeBackAlsoWhenTheirGroupWasQuick() {
+        write(1);
+        write(2 * HALF - 1);
+        leader.agree();
+        write(1);
+        leader.agree();
+
+        for (int millis = 0; millis < HALF / 2; millis++) {
+            time.advance(Duration.ofMillis(1));
+            write(4);
+        }
+
+        assertThat(leader.groups).containsExactly(1, 2 * HALF, 2 * HALF);
     }
 
     @Test
