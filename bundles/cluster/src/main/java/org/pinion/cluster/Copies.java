@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many pins have fewer living peers than they want, or more. The pin set is read through only after it or the living
- * members changed, and then for a fiftieth of the time at most. Any thread.
+ * How many pins have fewer living peers than they want, or more. The pin set is read through only after a change, of it or of the
+ * living members, that can change these numbers, and then for a fiftieth of the time at most. Any thread.
  */
 final class Copies implements PinsetListener, ProblemSource, FigureSource {
     /** Code of the problem that pins have too few copies; every member sees it by itself. */
@@ -57,13 +57,17 @@ final class Copies implements PinsetListener, ProblemSource, FigureSource {
     private final Workers workers;
     private final Part<Monitor> monitor;
     private final Part<PinState> state;
-    private volatile boolean changed = true;
+    /** A pin may have the wrong number of copies that had not. */
+    private volatile boolean suspect = true;
+    /** A pin came, changed or went, so that one may have the right number that had not. */
+    private volatile boolean changed;
+
+    private volatile Set<PeerId> living = Set.of();
     private volatile @Nullable Result result;
 
     /** Guarded by this, like all below. */
-    private Set<PeerId> living = Set.of();
-
     private long livingSince;
+
     private long nextNanos;
     private boolean running;
 
@@ -83,6 +87,9 @@ final class Copies implements PinsetListener, ProblemSource, FigureSource {
     @Override
     public void pinned(Pin pin) {
         changed = true;
+        if (surplus(pin, living) != 0) {
+            suspect = true;
+        }
     }
 
     @Override
@@ -103,17 +110,20 @@ final class Copies implements PinsetListener, ProblemSource, FigureSource {
             if (!there.equals(living)) {
                 living = there;
                 livingSince = now;
-                changed = true;
+                suspect = true;
             }
-            if (!changed || running || now - livingSince < SETTLED.toNanos() || now - nextNanos < 0) {
+            Result last = result;
+            boolean due = suspect || (changed && last != null && last.tooFew + last.tooMany > 0);
+            if (!due || running || now - livingSince < SETTLED.toNanos() || now - nextNanos < 0) {
                 return;
             }
             running = true;
             changed = false;
+            suspect = false;
         }
         workers.call("too many calls at once", () -> count(state, there)).whenComplete((found, failure) -> {
             if (failure != null) {
-                changed = true;
+                suspect = true;
                 LOG.debug(
                         "copies could not be counted: {}",
                         ClusterException.of(failure).getMessage());
@@ -124,6 +134,21 @@ final class Copies implements PinsetListener, ProblemSource, FigureSource {
         });
     }
 
+    /** Living copies of a pin above the most that it wants; negative = below the least. */
+    private static int surplus(Pin pin, Set<PeerId> living) {
+        if (pin.isEverywhere() || (pin.type() != PinType.DATA && pin.type() != PinType.SHARD)) {
+            return 0;
+        }
+        int copies = 0;
+        for (PeerId peer : pin.allocations()) {
+            copies += living.contains(peer) ? 1 : 0;
+        }
+        int least = pin.options().replicationMin();
+        return copies < least
+                ? copies - least
+                : Math.max(0, copies - pin.options().replicationMax());
+    }
+
     private Result count(PinState state, Set<PeerId> living) {
         long began = executors.nanoTime();
         long tooFew = 0;
@@ -131,16 +156,11 @@ final class Copies implements PinsetListener, ProblemSource, FigureSource {
         Cid example = null;
         try (Cursor<Pin> pins = state.list(null)) {
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
-                boolean counts = pin.type() == PinType.DATA || pin.type() == PinType.SHARD;
-                if (!counts || pin.isEverywhere()) {
-                    continue;
-                }
-                long copies =
-                        pin.allocations().stream().filter(living::contains).count();
-                if (copies < pin.options().replicationMin()) {
+                int surplus = surplus(pin, living);
+                if (surplus < 0) {
                     tooFew++;
                     example = example == null ? pin.cid() : example;
-                } else if (copies > pin.options().replicationMax()) {
+                } else if (surplus > 0) {
                     tooMany++;
                 }
             }

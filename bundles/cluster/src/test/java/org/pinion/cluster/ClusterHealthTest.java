@@ -178,6 +178,30 @@ class ClusterHealthTest {
         assertThat(copies.figures()).extracting(figure -> figure.value()).containsExactly(0.0, 1.0);
     }
 
+    @Test
+    void thePinSetIsReadAgainOnlyWhenTheCountOfCopiesCanHaveChanged() {
+        Copies copies = watch.copies();
+        ping(SELF, Duration.ofHours(9));
+        watch.start();
+        fakes.executors.advance(Duration.ofMinutes(1));
+        int listings = fakes.state.listings;
+
+        pinAndWait(copies, pin(1, 1, 1, SELF));
+        assertThat(fakes.state.listings).isEqualTo(listings).isPositive();
+
+        pinAndWait(copies, pin(2, 1, 1, peer(2)));
+        assertThat(copies.problems()).hasSize(1);
+
+        pinAndWait(copies, pin(2, 1, 1, SELF));
+        assertThat(copies.problems()).isEmpty();
+    }
+
+    private void pinAndWait(Copies copies, Pin pin) {
+        fakes.state.pins.put(pin.cid(), pin);
+        copies.pinned(pin);
+        fakes.executors.advance(Duration.ofMinutes(1));
+    }
+
     private static Pin pin(int number, int min, int max, PeerId... holders) {
         return Pin.of(cid(number), PinOptions.builder().replication(min, max).build())
                 .withAllocations(List.of(holders));

@@ -177,6 +177,7 @@ final class Fakes {
     /** The pin set. */
     static final class State implements PinState, PinIndexes {
         final TreeMap<Cid, Pin> pins = new TreeMap<>();
+        int listings;
 
         @Override
         public Optional<Pin> get(Cid cid) {
@@ -190,6 +191,7 @@ final class Fakes {
 
         @Override
         public Cursor<Pin> list(Cid after) {
+            listings++;
             return Cursor.of(List.copyOf((after == null ? pins : pins.tailMap(after, false)).values()));
         }
 
