@@ -43,7 +43,7 @@ quick_compiler() {
     # The last ones make lambdas, and copy lists and buffers, which else is a call into the virtual machine each time.
     for methods in 'com.sun.crypto.provider.*::*' 'sun.security.provider.*::*' 'sun.security.util.math.*::*' \
         'org.bouncycastle.*::*' 'org.pinion.ipld.multiformats.BitBase::*' '*Chunker::*' '*MultipartReader::search' \
-        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' \
+        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' '*.JsonBuffer::*' \
         java.lang.invoke.DirectMethodHandle::allocateInstance java.lang.reflect.Array::newInstance jdk.internal.misc.Unsafe::copyMemory; do
         compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000")
     done

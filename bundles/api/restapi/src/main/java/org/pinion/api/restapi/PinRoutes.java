@@ -72,7 +72,10 @@ final class PinRoutes {
         Cursor<Pin> pins = select(listing);
         Cursor<Pin> wanted = types.isEmpty() ? pins : pins.filter(pin -> types.contains(pin.type()));
         return Replies.lines(
-                executors, exchange, listing.limited(wanted), (out, pin) -> JsonRecords.pin(out, pin, false));
+                executors,
+                exchange,
+                new ReadAhead<>(listing.limited(wanted), executors),
+                (out, pin) -> JsonRecords.pin(out, pin, false));
     }
 
     /** The pins that meet the conditions of a list, from its start on, without its limit. */

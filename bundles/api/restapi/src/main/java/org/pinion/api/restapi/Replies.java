@@ -122,10 +122,10 @@ final class Replies {
         return DONE;
     }
 
-    /** Waits on a worker thread for a write; bounded by the server's own timeouts. */
-    static void await(CompletionStage<Void> write) {
+    /** Waits on a worker thread for a write, which the server's own timeouts bound, or for the disk. */
+    static <T> T await(CompletionStage<T> stage) {
         try {
-            write.toCompletableFuture().get();
+            return stage.toCompletableFuture().get();
         } catch (ExecutionException e) {
             throw ClusterException.of(e);
         } catch (InterruptedException e) {
