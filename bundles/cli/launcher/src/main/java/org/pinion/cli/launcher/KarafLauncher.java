@@ -56,8 +56,6 @@ final class KarafLauncher {
     /** Where all bundles run; Karaf's own configuration goes only as far as its handler of {@code mvn:}. */
     private static final int LAST_START_LEVEL = 100;
 
-    /** What the logging configuration writes to, in {@code karaf.log}. */
-
     /** Start level from which on bundles of ours run; see the features. */
     private static final int FIRST_OF_OURS = 50;
 

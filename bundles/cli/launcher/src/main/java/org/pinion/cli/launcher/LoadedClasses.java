@@ -27,6 +27,10 @@ import org.osgi.framework.wiring.BundleWiring;
 final class LoadedClasses {
     private static final String CLASS = ".class";
 
+    /** What a peer beside Kubo begins with; the one of a training run has its IPFS node inside. */
+    private static final List<String> FOR_KUBO = List.of(
+            "org.pinion.ipfsconnector.ipfshttp.", "org.eclipse.jetty.client.", "com.fasterxml.jackson.core.json.");
+
     private LoadedClasses() {}
 
     /** Links them, where this Java tells what was loaded. */
@@ -58,7 +62,9 @@ final class LoadedClasses {
     private static void link(Method find, ClassLoader loader, String file) {
         String name = file.substring(0, file.length() - CLASS.length()).replace('/', '.');
         try {
-            if (find.invoke(loader, name) instanceof Class<?> type) {
+            Object loaded =
+                    FOR_KUBO.stream().anyMatch(name::startsWith) ? loader.loadClass(name) : find.invoke(loader, name);
+            if (loaded instanceof Class<?> type) {
                 // the cheapest question that links a class and does not run its initialiser
                 Objects.requireNonNull(type.getDeclaredFields());
             }

@@ -88,7 +88,9 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
     private final Parts parts;
     private final InformerTicks ticks;
     private final Executors executors;
-    private final SslContextFactory.Client tls;
+    /** One for each client, which stops it when it ends. */
+    private final Supplier<SslContextFactory.Client> tls;
+
     private final Supplier<Optional<String>> authorization;
     private final Workers pinners;
     private final Workers callers;
@@ -126,18 +128,28 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
             Map<String, Object> properties,
             @Reference Executors executors,
             @Reference Secrets secrets) {
-        this(context, properties, executors, () -> secrets.value(PID, "node_authorization"), trusting(System.getenv()));
+        this(
+                context,
+                properties,
+                executors,
+                () -> secrets.value(PID, "node_authorization"),
+                () -> trusting(System.getenv()));
     }
 
-    /** For nodes that other programs on this machine trust. */
+    /** For nodes that other programs on this machine trust; authorities are read when it is started. */
     static SslContextFactory.Client trusting(Map<String, String> environment) {
-        try {
-            SslContextFactory.Client tls = new SslContextFactory.Client();
-            tls.setSslContext(SystemTrust.context(environment));
-            return tls;
-        } catch (GeneralSecurityException e) {
-            throw new ClusterException(ErrorCode.INTERNAL, "Java's trust store cannot be read: " + e.getMessage(), e);
-        }
+        return new SslContextFactory.Client() {
+            @Override
+            protected void doStart() throws Exception {
+                try {
+                    setSslContext(SystemTrust.context(environment));
+                } catch (GeneralSecurityException e) {
+                    throw new ClusterException(
+                            ErrorCode.INTERNAL, "Java's trust store cannot be read: " + e.getMessage(), e);
+                }
+                super.doStart();
+            }
+        };
     }
 
     IpfsHttp(
@@ -145,7 +157,7 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
             Map<String, Object> properties,
             Executors executors,
             Supplier<Optional<String>> authorization,
-            SslContextFactory.Client tls) {
+            Supplier<SslContextFactory.Client> tls) {
         IpfsHttpSettings settings = IpfsHttpSettings.of(properties);
         this.executors = executors;
         this.authorization = authorization;
@@ -168,13 +180,13 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
             Executors executors,
             Optional<String> authorization,
             SslContextFactory.Client tls) {
-        this(context, properties, executors, () -> authorization, tls);
+        this(context, properties, executors, () -> authorization, () -> tls);
     }
 
     private KuboRpc open(IpfsHttpSettings settings, Optional<String> header) {
         RpcEndpoint endpoint = RpcEndpoint.of(settings.node());
         Gate gate = new Gate(endpoint.toString(), timers);
-        return KuboRpc.open(endpoint, header, gate, executors, tls, () -> listeners);
+        return KuboRpc.open(endpoint, header, gate, executors, tls.get(), () -> listeners);
     }
 
     private Calls calls(IpfsHttpSettings settings, Optional<String> header, KuboRpc rpc) {

@@ -123,6 +123,10 @@ final class KuboRpc implements AutoCloseable {
         ClientConnector connector = new ClientConnector();
         connector.setSelectors(1);
         connector.setSslContextFactory(tls);
+        if (!endpoint.secure()) {
+            // not started then: Java's TLS and its authorities would be a tenth of a peer's start
+            connector.unmanage(tls);
+        }
         HttpClientTransportOverHTTP transport = new HttpClientTransportOverHTTP(connector);
         // what hears answers only hands them on: no other thread needs to be woken for it
         transport.setInvocationType(InvocationType.NON_BLOCKING);

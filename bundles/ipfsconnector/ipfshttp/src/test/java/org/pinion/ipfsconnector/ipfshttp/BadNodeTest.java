@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +67,7 @@ class BadNodeTest {
     private final ExecutorsComponent executors = new ExecutorsComponent();
     private final Map<String, Object> section = TestSection.of("ipfs_connector.ipfshttp");
     private Optional<String> authorization = Optional.empty();
-    private SslContextFactory.Client tls = new SslContextFactory.Client();
+    private Map<String, String> environment = Map.of();
     private RecordedKubo kubo;
     private final TestServices services = new TestServices();
     private IpfsHttp ipfs;
@@ -84,7 +83,8 @@ class BadNodeTest {
         if (ipfs != null) {
             ipfs.close();
         }
-        ipfs = new IpfsHttp(services.context(), section, executors, authorization, tls);
+        ipfs = new IpfsHttp(
+                services.context(), section, executors, () -> authorization, () -> IpfsHttp.trusting(environment));
     }
 
     @AfterEach
@@ -306,9 +306,13 @@ class BadNodeTest {
             section.put("node.multiaddress", "/ip4/127.0.0.1/tcp/" + server.getLocalPort() + "/https");
             restart();
             assertThatThrownBy(() -> ipfs.stat().join()).cause().hasMessageContaining("https://127.0.0.1");
-            tls = IpfsHttp.trusting(Map.of("SSL_CERT_FILE", authority.file().toString()));
+            environment = Map.of("SSL_CERT_FILE", authority.file().toString());
             restart();
             assertThat(ipfs.stat().join()).isEqualTo(new RepoStat(7, 8));
+
+            authorization = Optional.of("bearer:new");
+            ipfs.modified(section);
+            assertThat(ipfs.stat().join()).as("after the client was replaced").isEqualTo(new RepoStat(7, 8));
         }
     }
 
