@@ -65,12 +65,15 @@ final class JoinBench {
         }
         Path reference = others.get().reference();
         try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo")).awaitReady()) {
-            toOurs(holder -> {
+            double ours = toOurs(holder -> {
                 try (ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("their-guest"), kubo)) {
                     joins("a reference peer joins ours", theirs, holder.clusterAddress());
                 }
             });
-            toTheirs(reference, kubo);
+            table.row(
+                    "a new peer holds " + PINS + " pins, ours : the reference",
+                    "times",
+                    toTheirs(reference, kubo) / ours);
         }
     }
 
@@ -79,7 +82,8 @@ final class JoinBench {
         void joins(TestPeer holder) throws IOException;
     }
 
-    private void toOurs(Guest guest) throws IOException {
+    /** Seconds that our peer takes. */
+    private double toOurs(Guest guest) throws IOException {
         try (TestPeer holder = peer("ours-holder");
                 TestPeer joiner = peer("ours-joiner")) {
             holder.service("state", "import", "-f", export.toString()).expectSuccess();
@@ -89,10 +93,11 @@ final class JoinBench {
             Bench.awaitQuiet(holder);
             joiner.knows(List.of(holder));
             long pid = joiner.startWithoutWaiting().pid();
-            row("our peer joins ours and holds " + PINS + " pins", pid, joiner.apiPort(), joiner::log);
+            double seconds = row("our peer joins ours and holds " + PINS + " pins", pid, joiner.apiPort(), joiner::log);
             joiner.stop();
             guest.joins(holder);
             holder.stop();
+            return seconds;
         }
     }
 
@@ -122,12 +127,14 @@ final class JoinBench {
      */
     private record Held(int pins, IntFunction<String> cids) {}
 
-    private void toTheirs(Path reference, KuboNode kubo) throws IOException {
+    /** Seconds that their peer takes. */
+    private double toTheirs(Path reference, KuboNode kubo) throws IOException {
         try (ReferencePeer holder = new ReferencePeer(reference, folder.resolve("their-holder"), kubo)) {
             holder.run("state", "import", "-f", export.toString());
             holder.startWithoutWaiting().awaitAnswer();
+            double seconds;
             try (ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("their-joiner"), kubo)) {
-                joins("a reference peer joins theirs", theirs, holder.clusterAddress());
+                seconds = joins("a reference peer joins theirs", theirs, holder.clusterAddress());
             }
             try (TestPeer ours = peer("ours-at-theirs")) {
                 ours.changeConfiguration(json -> Others.useKubo(json, kubo));
@@ -135,12 +142,13 @@ final class JoinBench {
                 row("our peer joins theirs", ours.startWithoutWaiting().pid(), ours.apiPort(), ours::log);
                 ours.stop();
             }
+            return seconds;
         }
     }
 
-    private void joins(String what, ReferencePeer theirs, String holder) throws IOException {
+    private double joins(String what, ReferencePeer theirs, String holder) throws IOException {
         theirs.startWithoutWaiting(holder);
-        row(what, theirs.pid(), theirs.apiPort(), theirs::log);
+        return row(what, theirs.pid(), theirs.apiPort(), theirs::log);
     }
 
     private TestPeer peer(String name) {
@@ -153,11 +161,11 @@ final class JoinBench {
         Await.until(line, LIMIT, () -> peer.log().contains(line) ? "" : "no such line", peer::log);
     }
 
-    private void row(String what, long pid, int apiPort, Supplier<String> log) throws IOException {
-        row(what, pid, apiPort, new Held(PINS, Pins::cid), log);
+    private double row(String what, long pid, int apiPort, Supplier<String> log) throws IOException {
+        return row(what, pid, apiPort, new Held(PINS, Pins::cid), log);
     }
 
-    private void row(String what, long pid, int apiPort, Held pins, Supplier<String> log) throws IOException {
+    private double row(String what, long pid, int apiPort, Held pins, Supplier<String> log) throws IOException {
         long start = System.nanoTime();
         int[] held = new int[1];
         Await.until(
@@ -179,8 +187,10 @@ final class JoinBench {
                     return "";
                 },
                 log);
-        table.row(what, "s", (System.nanoTime() - start) / 1e9);
+        double seconds = (System.nanoTime() - start) / 1e9;
+        table.row(what, "s", seconds);
         table.row("    its processor time until then", "s", ProcessUse.cpuSeconds(pid));
         table.row("    memory at most (VmHWM)", "MB", ProcessUse.megabytes(pid, "VmHWM"));
+        return seconds;
     }
 }
