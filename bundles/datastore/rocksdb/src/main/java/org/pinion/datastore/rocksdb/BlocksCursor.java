@@ -28,6 +28,7 @@ final class BlocksCursor implements Cursor<Row> {
     private final Cursor<Row> places;
     private @Nullable Row nextPlain;
     private @Nullable Row nextPlace;
+    private boolean begun;
     private boolean closed;
 
     /** The caller sees to it that no block is written meanwhile. */
@@ -41,15 +42,18 @@ final class BlocksCursor implements Cursor<Row> {
 
     @Override
     public @Nullable Row next() {
-        Row row = nextPlain == null ? plain.next() : nextPlain;
-        Row place = nextPlace == null ? places.next() : nextPlace;
+        if (!begun) {
+            begun = true;
+            nextPlain = plain.next();
+            nextPlace = places.next();
+        }
+        Row row = nextPlain;
+        Row place = nextPlace;
         if (place == null || (row != null && Arrays.compareUnsigned(row.key(), place.key()) < 0)) {
-            nextPlain = null;
-            nextPlace = place;
+            nextPlain = row == null ? null : plain.next();
             return row;
         }
-        nextPlain = row;
-        nextPlace = null;
+        nextPlace = places.next();
         try {
             return new Row(place.key(), files.read(Place.decode(place.value())));
         } catch (IOException e) {

@@ -67,15 +67,20 @@ final class Compactor {
         long bytes = db.getLongProperty(family, "rocksdb.live-blob-file-size");
         long files = db.getLongProperty(family, "rocksdb.num-blob-files");
         long garbage = db.getLongProperty(family, "rocksdb.live-blob-file-garbage-size");
-        FreeSpace.Room room = freeSpace.look();
+
         boolean tight = freeSpace.available() < garbage;
         if (files == 0 || garbage < (tight ? Tuning.BLOB_FILE_BYTES : Math.max(bytes / 4, Tuning.BLOB_FILE_BYTES))) {
             return 0;
         }
-        long spare = Math.max(freeSpace.available(), room.free() / 2);
+        long spare = roomForCopies(freeSpace.available(), freeSpace.look().free());
         long atOnce = Math.min(files, spare / Math.max(1, bytes / files));
         // a little more than the quotient, which the engine rounds down
         return atOnce == 0 ? 0 : Math.min(1, (atOnce + 0.5) / files);
+    }
+
+    /** Bytes that one step may write before it frees any: what content may take, or half of all that is free. */
+    static long roomForCopies(long available, long free) {
+        return Math.max(available, free / 2);
     }
 
     private void compact(ColumnFamilyHandle family, BottommostLevelCompaction bottom) throws RocksDBException {

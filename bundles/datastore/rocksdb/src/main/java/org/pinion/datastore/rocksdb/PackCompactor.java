@@ -120,7 +120,7 @@ final class PackCompactor {
         ToLongFunction<Long> left = pack -> used.getOrDefault(pack, 0L);
         ToLongFunction<Long> garbage = pack -> sizes.getOrDefault(pack, 0L) - left.applyAsLong(pack);
         boolean tight = available < sizes.keySet().stream().mapToLong(garbage).sum();
-        long spare = Math.max(available, free / 2);
+        long spare = Compactor.roomForCopies(available, free);
         Set<Long> chosen = new HashSet<>();
         for (long pack :
                 sizes.keySet().stream().sorted(Comparator.comparingLong(left)).toList()) {
