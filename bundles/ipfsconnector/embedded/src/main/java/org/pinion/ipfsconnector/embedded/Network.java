@@ -437,6 +437,9 @@ final class Network implements PinWalk.Search, AutoCloseable {
 
     /** Not more than are kept when there are too many: those beyond would be closed and dialled for ever. */
     private CompletableFuture<Void> dialAll(Map<PeerId, List<Multiaddr>> peers) {
+        if (peers.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
         List<Map.Entry<PeerId, List<Multiaddr>>> order = new ArrayList<>(peers.entrySet());
         Collections.shuffle(order);
         CompletableFuture<?>[] dials = order.stream()

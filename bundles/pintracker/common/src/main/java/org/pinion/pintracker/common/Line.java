@@ -41,6 +41,11 @@ final class Line {
         return first == null ? null : first.getValue();
     }
 
+    /** Whether {@link #unseen} has one. */
+    boolean hasUnseen() {
+        return waiting.higherKey(seen) != null;
+    }
+
     /** The next one that this did not give yet. */
     @Nullable
     Operation unseen() {

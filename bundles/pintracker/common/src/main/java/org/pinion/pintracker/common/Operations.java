@@ -145,6 +145,10 @@ final class Operations {
         return first == null ? old.unseen() : first;
     }
 
+    boolean hasUnseenPin() {
+        return young.hasUnseen() || old.hasUnseen();
+    }
+
     /** The pin whose turn it is of those that had fewer turns than that; null = none waits. */
     @Nullable
     Operation firstPin(int turns) {

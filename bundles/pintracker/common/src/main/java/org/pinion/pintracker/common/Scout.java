@@ -69,8 +69,8 @@ final class Scout {
 
     /** Asks for those in line that it did not ask for yet. */
     void look() {
-        while (asked < MOST_QUESTIONS && ipfs.get() instanceof PinProgress node && admitted.getAsBoolean()) {
-            Operation next = operations.unseenPin();
+        while (asked < MOST_QUESTIONS && ipfs.get() instanceof PinProgress node) {
+            Operation next = operations.hasUnseenPin() && admitted.getAsBoolean() ? operations.unseenPin() : null;
             if (next == null) {
                 return;
             }
