@@ -19,17 +19,15 @@ public final class BoringSslLibrary {
 
     /**
      * Loads the library for this bundle, before Netty is asked whether there is one: in a framework it would load it for its own
-     * bundle, whose class loader does not know the classes here.
-     *
-     * @return false if there is none for this machine, and on a plain class path, where Netty finds it itself
+     * bundle, whose class loader does not know the classes here. Does nothing where there is none for this machine.
      */
-    public static boolean load() {
+    public static void load() {
         String processor = "aarch64".equals(System.getProperty("os.arch")) ? "aarch_64" : "x86_64";
         try {
             System.loadLibrary("netty_tcnative_linux_" + processor);
-            return true;
+
         } catch (UnsatisfiedLinkError none) {
-            return false;
+            // Netty looks for it too: on a plain class path it finds it, else it says that there is none
         }
     }
 }
