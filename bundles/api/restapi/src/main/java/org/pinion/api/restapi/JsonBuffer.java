@@ -114,6 +114,9 @@ final class JsonBuffer {
     }
 
     JsonBuffer number(long value) {
+        if (value == -1) {
+            return raw("-1"); // three times in most pins
+        }
         return value >= 0 && value < 10 ? raw((char) ('0' + value)) : raw(Long.toString(value));
     }
 

@@ -30,7 +30,7 @@ final class Replies {
     static final String STREAM_ERROR = "X-Stream-Error";
 
     private static final String JSON = "application/json";
-    private static final int DOCUMENT_BYTES = 1024;
+    private static final int DOCUMENT_BYTES = 512;
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
     private Replies() {}

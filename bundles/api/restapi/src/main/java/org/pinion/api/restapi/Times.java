@@ -54,11 +54,12 @@ final class Times {
     }
 
     private static StringBuilder padded(StringBuilder out, int value, int digits) {
-        String text = Integer.toString(value);
-        for (int i = text.length(); i < digits; i++) {
-            out.append('0');
+        for (int shown = 1, least = 10; shown < digits; shown++, least *= 10) {
+            if (value >= 0 && value < least) {
+                out.append('0');
+            }
         }
-        return out.append(text);
+        return out.append(value);
     }
 
     /**

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.RequestLog;
 import org.eclipse.jetty.server.Response;
@@ -57,6 +58,9 @@ final class RequestLogger implements RequestLog, AutoCloseable {
 
     /** Attribute of a request: where it stands in a trace. */
     static final String SPAN = RequestLogger.class.getName() + ".span";
+
+    /** Attribute of a connection: what {@link #remote} said. */
+    private static final String REMOTE = RequestLogger.class.getName() + ".remote";
 
     private final String api;
     private final Supplier<List<OperationListener>> listeners;
@@ -138,6 +142,16 @@ final class RequestLogger implements RequestLog, AutoCloseable {
 
     /** Who asks: an IP address in its usual form, or what the socket says. */
     static String remote(Request request) {
+        ConnectionMetaData connection = request.getConnectionMetaData();
+        if (connection.getAttribute(REMOTE) instanceof String known) {
+            return known;
+        }
+        String remote = describeRemote(request);
+        connection.setAttribute(REMOTE, remote);
+        return remote;
+    }
+
+    private static String describeRemote(Request request) {
         if (request.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress address
                 && address.getAddress() instanceof Inet6Address far) {
             String text = far.getHostAddress();

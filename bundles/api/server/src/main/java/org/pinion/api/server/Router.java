@@ -18,18 +18,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.http.Route;
 
 /** Finds the route of a request. Immutable. */
 final class Router {
     private final List<Entry> entries;
+    private final Map<String, List<Entry>> byMethod;
 
     Router(List<Route> routes) {
         List<Entry> all = new ArrayList<>();
         routes.forEach(route ->
                 all.add(new Entry(route, segments(route.path()), route.path().contains("...}"))));
         this.entries = List.copyOf(all);
+        this.byMethod = all.stream().collect(Collectors.groupingBy(entry -> entry.route.method()));
     }
 
     private static String[] segments(String path) {
@@ -43,20 +46,17 @@ final class Router {
      */
     Match find(String method, String path) {
         String[] segments = segments(path);
+        for (Entry entry : byMethod.getOrDefault(method, List.of())) {
+            Map<String, String> variables = entry.match(segments);
+            if (variables != null) {
+                return new Match(entry.route, variables, false);
+            }
+        }
         // The reference forgets "wrong method" when a later route has that method on another path: its 404 and 405
         // answers follow from this.
         boolean wrongMethod = false;
         for (Entry entry : entries) {
-            boolean sameMethod = entry.route.method().equals(method);
-            Map<String, String> variables = entry.match(segments);
-            if (variables != null && sameMethod) {
-                return new Match(entry.route, variables, false);
-            }
-            if (variables != null) {
-                wrongMethod = true;
-            } else if (sameMethod) {
-                wrongMethod = false;
-            }
+            wrongMethod = !entry.route.method().equals(method) && (wrongMethod || entry.match(segments) != null);
         }
         return new Match(null, Map.of(), wrongMethod);
     }
