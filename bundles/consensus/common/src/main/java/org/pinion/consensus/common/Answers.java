@@ -36,7 +36,7 @@ public final class Answers implements AutoCloseable {
     private final List<Lane> lanes;
 
     /** Into how many parts a group is split: more than processors are free for them would only take turns. */
-    private final int shares = Math.max(1, Math.min(LANES, Runtime.getRuntime().availableProcessors() / 2));
+    private final int shares;
 
     private int next;
 
@@ -46,6 +46,16 @@ public final class Answers implements AutoCloseable {
      * @param name for their names, for example {@code consensus.crdt.answers}
      */
     public Answers(Executors executors, String name) {
+        this(executors, name, Math.max(1, Math.min(LANES, Runtime.getRuntime().availableProcessors() / 2)));
+    }
+
+    /** For a consensus that has nothing to do until its callers are back: a group is shared out among all threads. */
+    public static Answers atOnce(Executors executors, String name) {
+        return new Answers(executors, name, LANES);
+    }
+
+    private Answers(Executors executors, String name, int shares) {
+        this.shares = shares;
         lanes = Stream.generate(() -> executors.lane(name, MAX_WAITING))
                 .limit(LANES)
                 .toList();

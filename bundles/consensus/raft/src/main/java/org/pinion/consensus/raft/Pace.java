@@ -24,7 +24,7 @@ import java.util.List;
  */
 final class Pace {
     /** From one message to the next; also how long a write is held up when a quick follower fails. */
-    static final Duration REST = Duration.ofMillis(25);
+    static final Duration REST = Duration.ofMillis(50);
 
     /** Who lacks more entries after a message is catching up. */
     private static final int MOST_BEHIND = 4;

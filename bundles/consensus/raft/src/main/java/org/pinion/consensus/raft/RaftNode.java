@@ -83,7 +83,7 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
         executors = means.executors();
         feed = new ChangeFeed(means.listeners());
         lane = means.executors().lane("consensus.raft", MAX_TASKS);
-        answers = new Answers(means.executors(), "consensus.raft.answers");
+        answers = Answers.atOnce(means.executors(), "consensus.raft.answers");
         try {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
