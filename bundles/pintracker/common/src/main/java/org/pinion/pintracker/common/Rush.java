@@ -38,7 +38,7 @@ final class Rush {
     static final int FEW = 50;
 
     /** In a rush one pin begins in this time: alone, with every thread to wake, it costs as much as thirty acknowledgements. */
-    private static final long BEGIN_NANOS = 5 * STEP.toNanos();
+    private static final long BEGIN_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long SILENCE_NANOS = 2 * STEP.toNanos();
 

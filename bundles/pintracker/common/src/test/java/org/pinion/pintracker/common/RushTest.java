@@ -57,7 +57,7 @@ class RushTest {
         long before = tracker.pinned();
         send(5 * PER_SECOND, PER_SECOND);
 
-        assertThat(tracker.pinned() - before).isBetween(18L, 21L);
+        assertThat(tracker.pinned() - before).isBetween(4L, 6L);
 
         world.executors.advance(Duration.ofMillis(250));
         assertThat(tracker.pinned()).isEqualTo(sent);
