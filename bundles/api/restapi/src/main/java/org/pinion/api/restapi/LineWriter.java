@@ -23,7 +23,7 @@ import org.pinion.spi.http.Exchange;
  * line whose value took a while to come, so a slow list is still seen as it arrives. For one thread.
  */
 final class LineWriter {
-    private static final int CHUNK_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 32 << 10;
     private static final int SPARE_BYTES = 4 << 10;
     private static final long SLOW_NANOS = 2_000_000;
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -37,6 +38,10 @@ import org.pinion.spi.state.PinIndexes;
 
 /** Pin set: pinning, unpinning, allocations. */
 final class PinRoutes {
+    /** Lists that are read ahead at once; each holds some megabytes at most. */
+    private static final int MOST_READ_AHEAD = 2;
+
+    private final Semaphore readingAhead = new Semaphore(MOST_READ_AHEAD);
     private final Part<Pinset> pinset;
     private final Part<PinIndexes> indexes;
     private final Executors executors;
@@ -74,7 +79,7 @@ final class PinRoutes {
         return Replies.lines(
                 executors,
                 exchange,
-                new ReadAhead<>(listing.limited(wanted), executors),
+                new ReadAhead<>(listing.limited(wanted), executors, readingAhead),
                 (out, pin) -> JsonRecords.pin(out, pin, false));
     }
 

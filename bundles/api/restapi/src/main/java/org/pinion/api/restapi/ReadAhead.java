@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -25,7 +26,7 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * A long list whose next values another thread reads while the last ones are written out: both take about as long. A short one
- * gets no thread. For one thread at a time.
+ * gets no thread, nor does one of many at once. For one thread at a time.
  *
  * @param <T> the values
  */
@@ -38,7 +39,8 @@ final class ReadAhead<T> implements Cursor<T> {
 
     private final Cursor<T> source;
     private final Executors executors;
-    private int given;
+    private final Semaphore places;
+    private long given;
     private @Nullable Workers reader;
     private Iterator<T> ready = Collections.emptyIterator();
     private CompletableFuture<Portion<T>> coming =
@@ -48,17 +50,20 @@ final class ReadAhead<T> implements Cursor<T> {
     private record Portion<T>(
             List<T> values, boolean last, @Nullable RuntimeException failure) {}
 
-    /** Takes over {@code source}, which waits for nothing but the disk. */
-    ReadAhead(Cursor<T> source, Executors executors) {
+    /** Takes over {@code source}, which waits for nothing but the disk; holds one of {@code places} while it reads ahead. */
+    ReadAhead(Cursor<T> source, Executors executors, Semaphore places) {
+        this.places = places;
         this.source = source;
         this.executors = executors;
     }
 
     @Override
     public @Nullable T next() {
-        if (given < PORTION) {
-            given++;
-            return source.next();
+        if (reader == null) {
+            if (given++ != PORTION || !places.tryAcquire()) {
+                return source.next();
+            }
+            reader = executors.workers("api.restapi.list", 1, 1);
         }
         while (!ready.hasNext()) {
             Portion<T> portion = Replies.await(coming);
@@ -71,16 +76,9 @@ final class ReadAhead<T> implements Cursor<T> {
             ready = portion.values.iterator();
             coming = portion.last
                     ? CompletableFuture.completedFuture(new Portion<>(List.of(), true, portion.failure))
-                    : readSoon();
+                    : reader.call("the list cannot be read", this::read);
         }
         return ready.next();
-    }
-
-    private CompletableFuture<Portion<T>> readSoon() {
-        if (reader == null) {
-            reader = executors.workers("api.restapi.list", 1, 1);
-        }
-        return reader.call("the list cannot be read", this::read);
     }
 
     private Portion<T> read() {
@@ -106,6 +104,8 @@ final class ReadAhead<T> implements Cursor<T> {
         coming.handle((portion, failure) -> true).join();
         if (reader != null) {
             reader.close();
+            reader = null;
+            places.release();
         }
         source.close();
     }

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,8 @@ import org.pinion.spi.flow.Cursor;
 /** A list that is read ahead is the same list. */
 class ReadAheadTest {
     private static final int PORTION = ReadAhead.PORTION;
+
+    private final Semaphore places = new Semaphore(1);
 
     /** Counts up, then ends or fails; holds its reader to the contract of a cursor. */
     private static final class Numbers implements Cursor<Integer> {
@@ -65,7 +68,7 @@ class ReadAheadTest {
     @ValueSource(ints = {0, PORTION - 1, PORTION, PORTION + 1, 2 * PORTION, 20 * PORTION + 7})
     void allValuesComeInOrderAndOnlyLongListsTakeAThread(int count) {
         Numbers source = new Numbers(count, false);
-        try (Cursor<Integer> list = new ReadAhead<>(source, new TestExecutors())) {
+        try (Cursor<Integer> list = new ReadAhead<>(source, new TestExecutors(), places)) {
             expect(list, count);
             assertThat(list.next()).isNull();
         }
@@ -75,7 +78,7 @@ class ReadAheadTest {
     @ParameterizedTest
     @ValueSource(ints = {3, PORTION, 3 * PORTION + 7})
     void aFailureComesAfterAllThatWasReadBeforeIt(int count) {
-        try (Cursor<Integer> list = new ReadAhead<>(new Numbers(count, true), new TestExecutors())) {
+        try (Cursor<Integer> list = new ReadAhead<>(new Numbers(count, true), new TestExecutors(), places)) {
             expect(list, count);
             assertThatThrownBy(list::next).hasMessage("bad sector");
         }
@@ -84,12 +87,24 @@ class ReadAheadTest {
     @Test
     void aClientThatLeavesEndsTheReadingAndItsThread() {
         Numbers source = new Numbers(Integer.MAX_VALUE, false);
-        try (Cursor<Integer> list = new ReadAhead<>(source, new TestExecutors())) {
+        try (Cursor<Integer> list = new ReadAhead<>(source, new TestExecutors(), places)) {
             expect(list, PORTION + 1);
         }
         assertThat(source.closed).isTrue();
+        assertThat(places.availablePermits()).isOne();
         assertThat(source.read).isLessThanOrEqualTo(3 * PORTION);
         assertThat(source.readers).filteredOn(Thread::isAlive).containsExactly(Thread.currentThread());
+    }
+
+    @Test
+    void withoutAPlaceNothingIsReadAhead() {
+        places.drainPermits();
+        Numbers source = new Numbers(Integer.MAX_VALUE, false);
+        try (Cursor<Integer> list = new ReadAhead<>(source, new TestExecutors(), places)) {
+            expect(list, 3 * PORTION);
+        }
+        assertThat(source.read).isEqualTo(3 * PORTION);
+        assertThat(places.availablePermits()).isZero();
     }
 
     private static void expect(Cursor<Integer> list, int count) {
