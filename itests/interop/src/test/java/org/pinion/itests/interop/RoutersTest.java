@@ -85,6 +85,24 @@ class RoutersTest {
         assertThat(fetched).containsSubsequence("only left has this", "only right has this");
     }
 
+    /** Too few see it for their word alone to count, and as it is reached it takes no relay. */
+    @Test
+    void aForwardedPortIsAnnouncedOnceItWasDialed() throws IOException {
+        String found = homes("""
+                for i in 1 2 3; do kubo public$i $known; done
+                home left full-cone
+                cluster left
+                id=$(node_id left)
+                cid=$(echo "behind a forwarded port" | ctl left add -Q -)
+                provided() { at public1 "$KUBO" routing findprovs "$cid" | grep -q "$id"; }
+                until_true provided
+                at public1 "$KUBO" id "$id"
+                stop left
+                """);
+
+        assertThat(found).containsPattern("/ip4/11.0.0.5/(tcp|udp)/4001");
+    }
+
     @Test
     void aRouterThatSpeaksUpnpLetsOthersIn() throws IOException {
         assumeTrue(

@@ -153,6 +153,14 @@ final class SelfDescription implements IdentifyService.Self, AutoNatClient.Self 
     }
 
     @Override
+    public void reachedAt(Set<Multiaddr> addresses) {
+        if (host.observed().reachedAt(addresses)) {
+            host.announced().changed();
+            onChange.run();
+        }
+    }
+
+    @Override
     public void changed(Reachability reachability) {
         host.swarm().notify(listener -> listener.reachabilityChanged(reachability));
     }

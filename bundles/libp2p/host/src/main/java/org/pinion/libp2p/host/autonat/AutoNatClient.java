@@ -67,6 +67,9 @@ public final class AutoNatClient {
         /** The protocols a peer serves. */
         Set<String> protocols(PeerId peer);
 
+        /** Where peers say of late that they dialed us; told after each question. */
+        default void reachedAt(Set<Multiaddr> addresses) {}
+
         /** What is believed has changed. */
         void changed(Reachability reachability);
     }
@@ -248,11 +251,14 @@ public final class AutoNatClient {
     private void heard(Verdict verdict) {
         Opinion before;
         Opinion now;
+        Set<Multiaddr> at;
         synchronized (this) {
             before = opinion;
             now = before.after(note(verdict));
             opinion = now;
+            at = Set.copyOf(reached.keySet());
         }
+        self.reachedAt(at);
         if (now.reachability() != before.reachability()) {
             LOG.info("reachable from the public network: {}", now.reachability());
             self.changed(now.reachability());

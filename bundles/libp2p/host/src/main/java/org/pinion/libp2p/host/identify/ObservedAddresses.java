@@ -36,11 +36,14 @@ import org.pinion.libp2p.host.swarm.Addresses;
  * The addresses at which others see us: what a translating router or a container shows to the outside. Peers can tell
  * that dialed us, or that we dialed from a port on which we listen. Every peer has one voice. A public address counts
  * when a peer says it that is believed, or several do in different networks: one stranger alone cannot send others
- * anywhere. Thread-safe.
+ * anywhere. Fewer are enough for an address at which we were dialed: who is reached takes no relay, and has no other. Thread-safe.
  */
 public final class ObservedAddresses {
     /** Networks in which strangers have to see a public address. */
     static final int OBSERVERS = 4;
+
+    /** Networks in which they have to see the IP address of one at which we were dialed. */
+    private static final int WITNESSES = 2;
 
     private static final int MAX_PEERS = 256;
     private static final int MAX_ADDRESSES = 3;
@@ -48,11 +51,13 @@ public final class ObservedAddresses {
     /** Whoever has IPv6 has at least so many bits for himself. */
     private static final int NETWORK_BYTES_6 = 7;
 
-    private record Voice(Multiaddr address, String network, long nanos) {}
+    /** Without {@code leadsIn} we dialed from a port on which nobody listens, and only the IP address says something. */
+    private record Voice(Multiaddr address, boolean leadsIn, String network, long nanos) {}
 
     private final LongSupplier nanos;
     private final Predicate<Multiaddr> ownPort;
     private final Predicate<PeerId> believed;
+    private volatile Set<Multiaddr> reached = Set.of();
     private final Map<PeerId, Voice> voices = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -81,17 +86,38 @@ public final class ObservedAddresses {
         Optional<InetAddress> from = Addresses.ip(remote);
         if (from.isEmpty()
                 || Addresses.isRelayed(remote)
-                || connection.outbound() && !ownPort.test(connection.localAddress())
                 || PublicNetwork.contains(from.get()) && Addresses.isPrivate(address)
                 || !isUsable(address, connection.localAddress())) {
             return false;
         }
         List<Multiaddr> before = addresses();
+        boolean leadsIn = !connection.outbound() || ownPort.test(connection.localAddress());
         synchronized (this) {
+            Voice last = voices.get(connection.remotePeer());
+            if (!leadsIn && (last == null ? voices.size() >= MAX_PEERS : last.leadsIn)) {
+                return false; // it would take the place of a better one
+            }
             voices.remove(connection.remotePeer());
-            voices.put(connection.remotePeer(), new Voice(address, network(from.get()), nanos.getAsLong()));
+            voices.put(connection.remotePeer(), new Voice(address, leadsIn, network(from.get()), nanos.getAsLong()));
         }
         return !before.equals(addresses());
+    }
+
+    /** Takes where AutoNAT's peers dialed us; true if that changes {@link #addresses}. */
+    public boolean reachedAt(Set<Multiaddr> addresses) {
+        List<Multiaddr> before = addresses();
+        reached = Set.copyOf(addresses);
+        return !before.equals(addresses());
+    }
+
+    private boolean isWitnessed(Multiaddr address) {
+        Optional<InetAddress> ip = Addresses.ip(address);
+        return voices.values().stream()
+                        .filter(voice -> Addresses.ip(voice.address).equals(ip))
+                        .map(Voice::network)
+                        .distinct()
+                        .count()
+                >= WITNESSES;
     }
 
     private static String network(InetAddress ip) {
@@ -129,6 +155,9 @@ public final class ObservedAddresses {
         Map<Multiaddr, Set<String>> networks = new HashMap<>();
         Set<Multiaddr> good = new HashSet<>();
         voices.forEach((peer, voice) -> {
+            if (!voice.leadsIn) {
+                return;
+            }
             Multiaddr address = voice.address();
             counts.merge(address, 1, Integer::sum);
             Set<String> seenFrom = networks.computeIfAbsent(address, key -> new HashSet<>());
@@ -137,8 +166,13 @@ public final class ObservedAddresses {
                 good.add(address);
             }
         });
+        reached.stream()
+                .filter(address -> !Addresses.isRelayed(address) && isUsable(address, address) && isWitnessed(address))
+                .forEach(good::add);
         List<Multiaddr> ranked = new ArrayList<>(good);
-        ranked.sort(Comparator.<Multiaddr>comparingInt(counts::get).reversed().thenComparing(Multiaddr::toString));
+        ranked.sort(Comparator.<Multiaddr>comparingInt(address -> counts.getOrDefault(address, 0))
+                .reversed()
+                .thenComparing(Multiaddr::toString));
         return List.copyOf(ranked.subList(0, Math.min(MAX_ADDRESSES, ranked.size())));
     }
 }

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,23 @@ class ObservedAddressesTest {
         }
 
         assertThat(ofStrangers.addresses()).containsExactly(ours);
+    }
+
+    @Test
+    void whereWeWereDialedCountsWhenTwoNetworksSeeItsIpAddress() {
+        ObservedAddresses ofStrangers = new ObservedAddresses(now::get, local -> false, peer -> false);
+        Multiaddr ours = address("/ip4/1.2.3.4/tcp/9096");
+        Multiaddr lie = address("/ip4/6.6.6.6/tcp/80");
+        ofStrangers.observed(at("5.6.7.1", false), lie);
+        ofStrangers.observed(at("5.6.7.2", true), address("/ip4/1.2.3.4/tcp/40001"));
+        assertThat(ofStrangers.reachedAt(Set.of(ours, lie))).isFalse();
+
+        assertThat(ofStrangers.observed(at("5.6.7.3", true), address("/ip4/1.2.3.4/tcp/40002")))
+                .isTrue();
+        assertThat(ofStrangers.addresses()).containsExactly(ours);
+
+        assertThat(ofStrangers.reachedAt(Set.of())).isTrue();
+        assertThat(ofStrangers.addresses()).isEmpty();
     }
 
     @Test
