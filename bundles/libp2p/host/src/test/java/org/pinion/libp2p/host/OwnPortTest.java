@@ -75,6 +75,8 @@ class OwnPortTest {
         // the port is still bound to the connection that was, as long as the system keeps it
         Connection second = await(one.connect(other.id(), other.listenAddresses()));
         assertThat(second.isOpen()).isTrue();
+        until(() -> other.connections().stream()
+                .anyMatch(seen -> port(seen.remoteAddress()).equals(port(second.localAddress()))));
         assertThat(await(other.connect(one.id(), List.of())).isOpen()).isTrue();
     }
 

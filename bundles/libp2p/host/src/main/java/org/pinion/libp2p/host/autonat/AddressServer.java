@@ -96,12 +96,15 @@ public final class AddressServer implements StreamHandler {
         CompletableFuture<Answer> answer = first && questions.take(peer)
                 ? exchange.read().thenCompose(message -> answer(exchange, message))
                 : CompletableFuture.completedFuture(new Answer(Answer.REJECTED, 0, 0));
-        answer.thenCompose(done -> exchange.write(done.encode())).whenComplete((done, error) -> {
+        // before the answer leaves: who has it may ask again at once
+        CompletableFuture<Answer> free = answer.whenComplete((done, error) -> {
             if (first) {
                 synchronized (busy) {
                     busy.remove(peer);
                 }
             }
+        });
+        free.thenCompose(done -> exchange.write(done.encode())).whenComplete((done, error) -> {
             if (error == null) {
                 exchange.end();
             } else {

@@ -139,6 +139,16 @@ class AddressCheckTest {
     }
 
     @Test
+    void whoHasAnAnswerMayAskAgainAtOnce() {
+        Connection to = connection(THEM, ELSEWHERE, INSIDE);
+
+        CompletableFuture<Verdict> second =
+                client.ask(to, List.of(ELSEWHERE)).thenCompose(first -> client.ask(to, List.of(AT)));
+
+        assertThat(await(second)).isEqualTo(new Verdict(Reachability.PUBLIC, AT));
+    }
+
+    @Test
     void whoDoesNotPayIsNotServed() {
         PipeEnd end = (PipeEnd) await(connection(THEM, ELSEWHERE, INSIDE).newStream(List.of(AddressServer.PROTOCOL)));
         end.write(MessageWriter.frame(new Question(List.of(ELSEWHERE), 7).encode()));
