@@ -67,6 +67,8 @@ final class PinMachine extends BaseStateMachine {
     private @Nullable Path folder;
     private volatile @Nullable TermIndex snapshot;
     private @Nullable PinsOnDemand onDemand;
+    /** An entry was not written, as the engine ends: it and all after it are left to the next start. */
+    private boolean givenUp;
 
     /** Hears what happens. Must not block. */
     interface Observer extends PinFile.Listener {
@@ -176,6 +178,9 @@ final class PinMachine extends BaseStateMachine {
     }
 
     private void reached(TermIndex last) {
+        if (givenUp) {
+            return;
+        }
         updateLastAppliedTermIndex(last);
         applied.advance(last.getIndex());
     }
@@ -227,9 +232,12 @@ final class PinMachine extends BaseStateMachine {
         write(batch, done);
     }
 
-    /** What was agreed must get into the pin set: while the disk refuses it, nothing else is applied. */
+    /**
+     * What was agreed must get into the pin set: while the disk refuses it, nothing else is applied. It never throws, as an engine
+     * that hears of a failure while it ends goes round in circles and keeps the lock of its folder.
+     */
     private void write(WriteBatch batch, List<PinChange> changes) {
-        for (int attempt = 1; ; attempt++) {
+        for (int attempt = 1; !givenUp; attempt++) {
             try {
                 storage.store().write(batch, Durability.LATER);
                 storage.writer().written();
@@ -240,12 +248,10 @@ final class PinMachine extends BaseStateMachine {
                     LOG.error("what was agreed cannot be written, trying again: {}", e.getMessage());
                 }
                 observer.stuck();
-                if (isClosing()) {
-                    storage.writer().discarded();
-                    throw e;
-                }
+                givenUp = isClosing();
             }
         }
+        storage.writer().discarded();
     }
 
     private boolean isClosing() {
@@ -262,16 +268,24 @@ final class PinMachine extends BaseStateMachine {
         closing.countDown();
     }
 
-    /** Everything up to now is on disk, so that the log need not keep it. */
+    /**
+     * Everything up to now is on disk, so that the log need not keep it.
+     *
+     * @throws IOException if the disk refuses; the engine goes on after no other kind of failure
+     */
     @Override
-    public long takeSnapshot() {
+    public long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();
         if (last.getIndex() < 0) {
             return last.getIndex();
         }
         WriteBatch batch = new WriteBatch(Purpose.RECORDS);
         Storage.applied(batch, last);
-        storage.store().write(batch, Durability.SYNC);
+        try {
+            storage.store().write(batch, Durability.SYNC);
+        } catch (ClusterException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         snapshot = last;
         return last.getIndex();
     }

@@ -26,8 +26,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.SmallDisk;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 
@@ -94,6 +98,48 @@ class FullDiskTest {
                     () -> "");
             TestCluster.join(full.consensus().logPin(large(LARGE_PINS)).toCompletableFuture());
         }
+    }
+
+    @Test
+    void anEngineThatEndsWhileTheDiskRefusesAnEntryLetsGoOfItsFolderAndLosesNothing() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer peer = cluster.start("full");
+            CompletableFuture<Void> writing = new CompletableFuture<>();
+            peer.beforeWrite(() -> {
+                writing.complete(null);
+                Await.until("the engine waits for its writer", Duration.ofSeconds(30), FullDiskTest::ending, () -> "");
+                peer.beforeWrite(() -> {}); // the snapshot at the end finds room
+                throw new ClusterException(ErrorCode.STORAGE, "disk full");
+            });
+            peer.consensus().logPin(large(1));
+            TestCluster.join(writing);
+            peer.close();
+
+            TestPeer again = cluster.start("full");
+
+            assertThat(again.pins().contains(large(1).cid())).isTrue();
+        }
+    }
+
+    @Test
+    void anEngineEndsAlsoWithoutRoomForItsLastSnapshot() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer peer = cluster.start("full");
+            TestCluster.join(peer.consensus().logPin(large(1)).toCompletableFuture());
+            peer.beforeWrite(() -> {
+                throw new ClusterException(ErrorCode.STORAGE, "disk full");
+            });
+            peer.close();
+
+            assertThat(cluster.start("full").pins().contains(large(1).cid())).isTrue();
+        }
+    }
+
+    private static String ending() {
+        boolean waits = Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
+        return waits ? "" : "it does not end yet";
     }
 
     private static Pin large(int number) {

@@ -37,6 +37,8 @@ import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
+import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -56,6 +58,7 @@ final class TestPeer implements AutoCloseable {
     private final Host host;
     private final RaftConsensus consensus;
     private final Path folder;
+    private volatile Runnable beforeWrite = () -> {};
     private boolean closed;
 
     TestPeer(PrivateKey key, Path folder, boolean joins, Map<String, Object> settings, List<PinsetListener> listeners) {
@@ -78,7 +81,13 @@ final class TestPeer implements AutoCloseable {
                 folder,
                 Settings.of(TestSection.of("consensus.raft", all)));
         consensus.setListeners(listeners);
-        services.put(Datastore.class, store);
+        services.put(Datastore.class, new ForwardingDatastore(store) {
+            @Override
+            public void write(WriteBatch batch, Durability durability) {
+                beforeWrite.run();
+                super.write(batch, durability);
+            }
+        });
         services.put(PinState.class, pins);
         services.put(PinStateWriter.class, pins);
         services.put(PinCodec.class, new ProtobufPinCodec());
@@ -116,6 +125,11 @@ final class TestPeer implements AutoCloseable {
     void meet(TestPeer other) {
         host.peerstore().addAddresses(other.id(), other.host.addresses(), Peerstore.PERMANENT);
         other.host.peerstore().addAddresses(id(), host.addresses(), Peerstore.PERMANENT);
+    }
+
+    /** What happens before each write to its datastore. */
+    void beforeWrite(Runnable task) {
+        beforeWrite = task;
     }
 
     PeerId id() {
