@@ -79,6 +79,9 @@ final class SharedHandler extends Handler.Abstract {
     }
 
     private ApiHandler find(Request request, String path) {
+        if (own.router().find(request.getMethod(), path).route() != null) {
+            return own;
+        }
         List<ApiHandler> here = new ArrayList<>(List.of(own));
         Optional<Multiaddr> address = SocketConnector.address(request);
         for (Guest guest : guests) {

@@ -35,7 +35,6 @@ import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.IO;
-import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.slf4j.Logger;
@@ -45,6 +44,8 @@ import org.slf4j.LoggerFactory;
 final class SocketConnector extends AbstractConnector {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final long TURN_MILLIS = 2000;
+    /** Threads that are worth reading short requests on. */
+    private static final int READERS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private final OpenSocket listener;
     private final @Nullable LongHeads heads;
@@ -55,7 +56,8 @@ final class SocketConnector extends AbstractConnector {
         super(server, executor(server), null, null, 0, factories);
         this.listener = listener;
         this.heads = heads;
-        this.selectors = new Selectors(server.getThreadPool(), getScheduler());
+        this.selectors =
+                new Selectors(new Relief(server.getThreadPool(), getScheduler(), System::nanoTime, READERS == 1));
         installBean(selectors, true);
     }
 
@@ -66,7 +68,7 @@ final class SocketConnector extends AbstractConnector {
     private static Executor executor(Server server) {
         Executor pool = server.getThreadPool();
         List<Procession> processions = Stream.generate(() -> new Procession(pool, server.getScheduler()))
-                .limit(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
+                .limit(READERS)
                 .toList();
         return task -> (task instanceof Connection
                         ? processions.get(Math.floorMod(task.hashCode(), processions.size()))
@@ -127,8 +129,11 @@ final class SocketConnector extends AbstractConnector {
     }
 
     private final class Selectors extends SelectorManager {
-        Selectors(Executor executor, Scheduler scheduler) {
-            super(executor, scheduler, 1);
+        private final Relief relief;
+
+        Selectors(Relief relief) {
+            super(relief, SocketConnector.this.getScheduler(), 1);
+            this.relief = relief;
         }
 
         @Override
@@ -148,7 +153,7 @@ final class SocketConnector extends AbstractConnector {
         @Override
         protected EndPoint newEndPoint(SelectableChannel channel, ManagedSelector selector, SelectionKey key) {
             WatchedEndPoint endPoint =
-                    new WatchedEndPoint((SocketChannel) channel, selector, key, getScheduler(), getExecutor());
+                    new WatchedEndPoint((SocketChannel) channel, selector, key, getScheduler(), relief);
             endPoint.setIdleTimeout(getIdleTimeout());
             endPoint.count(heads);
             return endPoint;

@@ -42,6 +42,7 @@ final class WatchedEndPoint extends SocketChannelEndPoint {
             "HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
 
     private final Executor executor;
+    private final Relief.Client client;
     private final Object lock = new Object();
     /** What was read ahead; empty = nothing. */
     private ByteBuffer ahead = BufferUtil.EMPTY_BUFFER;
@@ -62,9 +63,16 @@ final class WatchedEndPoint extends SocketChannelEndPoint {
     private volatile LongHeads.@Nullable Head head;
 
     WatchedEndPoint(
-            SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler, Executor executor) {
+            SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler, Relief relief) {
         super(channel, selector, key, scheduler);
-        this.executor = executor;
+        executor = relief;
+        client = relief.new Client();
+    }
+
+    @Override
+    public @Nullable Runnable onSelected() {
+        Runnable task = super.onSelected();
+        return task == null ? null : client.selected(task);
     }
 
     /** The socket under a request; null if there is none of this kind. */

@@ -229,9 +229,9 @@ class SharedAddressTest {
             String answer;
             do {
                 kept.getOutputStream().write("GET /webui HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));
-                answer = answer(kept, "console /webui");
+                answer = answer(kept, "\r\n0\r\n\r\n");
             } while (!answer.contains("Connection: close"));
-            assertThat(answer).startsWith("HTTP/1.1 200");
+            assertThat(answer).startsWith("HTTP/1.1 200").contains("console /webui");
             rest.go.countDown();
             removed.join();
         }
