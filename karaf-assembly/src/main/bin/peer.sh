@@ -38,14 +38,17 @@ quick_compiler() {
         -XX:Tier3CompileThreshold=100000 -XX:Tier3BackEdgeThreshold=400000
         -XX:Tier4InvocationThreshold=0 -XX:Tier4MinInvocationThreshold=0
         -XX:Tier4CompileThreshold=1000 -XX:Tier4BackEdgeThreshold=15000
-        '-XX:CompileCommand=MaxNodeLimit,*::*,0' '-XX:CompileCommand=dontinline,jdk.internal.misc.Unsafe::copyMemory'
+        '-XX:CompileCommand=MaxNodeLimit,*::*,0'
     )
-    # The last ones make lambdas, and copy lists and buffers, which else is a call into the virtual machine each time.
     for methods in 'com.sun.crypto.provider.*::*' 'sun.security.provider.*::*' 'sun.security.util.math.*::*' \
         'org.bouncycastle.*::*' 'org.pinion.ipld.multiformats.BitBase::*' '*Chunker::*' '*MultipartReader::search' \
-        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' '*.JsonBuffer::*' \
-        java.lang.invoke.DirectMethodHandle::allocateInstance java.lang.reflect.Array::newInstance jdk.internal.misc.Unsafe::copyMemory; do
+        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' '*.JsonBuffer::*'; do
         compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000")
+    done
+    # These make lambdas, and copy lists and buffers. Inlined by the quick compiler, each would be a call into the virtual machine.
+    for methods in java.lang.invoke.DirectMethodHandle::allocateInstance java.lang.reflect.Array::newInstance \
+        jdk.internal.misc.Unsafe::copyMemory; do
+        compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000" "-XX:CompileCommand=dontinline,$methods")
     done
 }
 
