@@ -142,6 +142,12 @@ final class Announcer {
         if (publishing || fresh.isEmpty() && again.isEmpty()) {
             return;
         }
+        if (topic.peers().isEmpty()) {
+            // who comes is a newcomer, and is told all heads
+            fresh.clear();
+            again.clear();
+            return;
+        }
         List<Cid> next = new ArrayList<>(fresh);
         fresh.clear();
         Iterator<Cid> rest = again.iterator();

@@ -119,7 +119,7 @@ public final class Multihash implements Comparable<Multihash> {
 
     /** SHA-256 over the parts, one after the other. */
     public static Multihash sha256(byte[]... parts) {
-        MessageDigest digest = Hashes.jdkDigest("SHA-256");
+        MessageDigest digest = newSha256();
         for (byte[] part : parts) {
             digest.update(part);
         }
@@ -128,9 +128,23 @@ public final class Multihash implements Comparable<Multihash> {
 
     /** SHA-256 over the remaining bytes, which are consumed. */
     public static Multihash sha256(ByteBuffer data) {
-        MessageDigest digest = Hashes.jdkDigest("SHA-256");
+        MessageDigest digest = newSha256();
         digest.update(data);
         return sha256(digest);
+    }
+
+    /** To ask the providers for one takes longer than to hash a small block. */
+    private static MessageDigest newSha256() {
+        try {
+            return (MessageDigest) Unused.SHA_256.clone();
+        } catch (CloneNotSupportedException ofAnotherProvider) {
+            return Hashes.jdkDigest("SHA-256");
+        }
+    }
+
+    /** Made at the first use: most commands hash nothing. */
+    private static final class Unused {
+        static final MessageDigest SHA_256 = Hashes.jdkDigest("SHA-256");
     }
 
     private static Multihash sha256(MessageDigest digest) {
