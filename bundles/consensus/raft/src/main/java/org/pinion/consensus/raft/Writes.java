@@ -226,13 +226,18 @@ final class Writes {
             return;
         }
         peer.agree(leader, client, group.number, group.entry, settings.networkTimeout())
-                .whenComplete((index, failure) -> lane.executeAlways(() -> {
+                .whenComplete((index, failure) -> {
                     if (failure == null) {
-                        agreed(group, index);
+                        atOnce(() -> agreed(group, index));
                     } else {
-                        tryAgain(group, ClusterException.of(failure));
+                        lane.executeAlways(() -> tryAgain(group, ClusterException.of(failure)));
                     }
-                }));
+                });
+    }
+
+    /** For what only hands answers on: to wake the lane for it would take longer. False if the lane is closed. */
+    private boolean atOnce(Runnable task) {
+        return lane.tryRun(task) || lane.executeAlways(task);
     }
 
     private void agreed(Group group, long index) {
@@ -244,7 +249,7 @@ final class Writes {
             here.copy()
                     .orTimeout(settings.networkTimeout().toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, late) -> {
-                        if (!lane.executeAlways(() -> answers.complete(group.done, null))) {
+                        if (!atOnce(() -> answers.complete(group.done, null))) {
                             group.done.forEach(one -> one.complete(null));
                         }
                     });
@@ -282,8 +287,11 @@ final class Writes {
         patience = Duration.ofNanos(Math.max(LEAST_GATHERING.toNanos(), Math.min(worth, MAX_GATHERING.toNanos())));
         synchronized (queue) {
             callers = last.done.size() + queue.size();
+            if (queue.isEmpty()) {
+                return;
+            }
         }
-        send();
+        lane.executeAlways(this::send); // this may be a thread of the engine or of the network
     }
 
     /** Takes no more. Any thread. */
