@@ -71,6 +71,12 @@ home() {
 # kubo PLACE [ADDRESS...]: a public node that serves the DHT, relays and tells others whether they can be reached
 known=
 kubo() {
+    new_kubo "$@"
+    run_kubo "$1"
+}
+
+# new_kubo PLACE [ADDRESS...]: the same, not started yet
+new_kubo() {
     public "$1"
     at "$1" "$KUBO" init --profile=test >/dev/null
     at "$1" "$KUBO" bootstrap rm --all >/dev/null
@@ -79,8 +85,17 @@ kubo() {
     for key in "AutoConf.Enabled false" "AutoTLS.Enabled false" "Discovery.MDNS.Enabled false" \
         "Routing.Type \"dhtserver\"" "Swarm.RelayService.Enabled true" "AutoNAT.ServiceMode \"enabled\"" \
         "Addresses.Swarm [\"/ip4/$address/tcp/4001\",\"/ip4/$address/udp/4001/quic-v1\"]"; do
-        at "$1" "$KUBO" config --json "${key%% *}" "${key#* }"
+        setting "$1" "${key%% *}" "${key#* }"
     done
+}
+
+# setting PLACE KEY JSON: of a Kubo node
+setting() {
+    at "$1" "$KUBO" config --json "$2" "$3"
+}
+
+# run_kubo PLACE: the one that was made last
+run_kubo() {
     start "$1" env IPFS_TELEMETRY=off "$KUBO" daemon
     until_true grep -q "Daemon is ready" "$1.log"
     local id
@@ -125,12 +140,13 @@ maps() {
     start "$router" miniupnpd -d -f "$router/miniupnpd.conf" -P /run/miniupnpd.pid
 }
 
-# cluster PLACE: one peer with an IPFS node inside, which knows the public nodes in $known
+# cluster PLACE: one peer with an IPFS node inside, which knows the public nodes in $known, or only the router in $delegated
 cluster() {
     mkdir -p "$1"
-    local addresses=${known# }
-    at "$1" env CLUSTER_EMBEDDED_ROUTING=auto CLUSTER_EMBEDDED_ROUTINGBOOTSTRAP="${addresses// /,}" \
-        CLUSTER_EMBEDDED_ROUTINGENDPOINTS= CLUSTER_MDNSINTERVAL=0s \
+    local addresses=${known# } routing=auto
+    [ -z "${delegated:-}" ] || routing=delegated addresses=
+    at "$1" env CLUSTER_EMBEDDED_ROUTING=$routing CLUSTER_EMBEDDED_ROUTINGBOOTSTRAP="${addresses// /,}" \
+        CLUSTER_EMBEDDED_ROUTINGENDPOINTS="${delegated:-}" CLUSTER_MDNSINTERVAL=0s \
         "$PROGRAMS/ipfs-cluster-service" init --ipfs embedded >/dev/null 2>&1
     again "$1"
 }
@@ -152,11 +168,24 @@ node_id() {
     at "$1" curl -sfX POST http://127.0.0.1:5001/api/v0/id | sed 's/.*"ID":"\([^"]*\)".*/\1/'
 }
 
+# arrives PLACE CID: its peer pins it
+arrives() {
+    ctl "$1" pin add "$2" >/dev/null
+    pinned() { ctl "$1" status "$2" | grep -q ": PINNED"; }
+    until_true pinned "$@"
+}
+
+# provided PLACE: prints the CID of what a Kubo node reads, adds and announces
+provided() {
+    local cid
+    cid=$(at "$1" "$KUBO" add -Q)
+    until_true at "$1" "$KUBO" routing provide "$cid"
+    echo "$cid"
+}
+
 # fetched FROM TO: what one node adds comes to the other, and to Kubo
 fetched() {
     cid=$(echo "only $1 has this, $RANDOM" | ctl "$1" add -Q -)
-    ctl "$2" pin add "$cid" >/dev/null
-    pinned() { ctl "$2" status "$cid" | grep -q ": PINNED"; }
-    until_true pinned "$@"
+    arrives "$2" "$cid"
     at public1 timeout 60 "$KUBO" cat "$cid"
 }

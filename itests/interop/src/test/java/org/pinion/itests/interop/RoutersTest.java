@@ -38,10 +38,13 @@ class RoutersTest {
 
     @BeforeEach
     void routersAreAllowed() {
-        for (String needed : new String[] {"unshare --net --mount ip link add places type bridge", "command -v nft"}) {
-            Program.Result tried = Program.script(LIMIT, Map.of(), folder, needed);
-            assumeTrue(tried.exitCode() == 0, () -> "skipped: \"" + needed + "\" fails here: " + tried.err());
-        }
+        needs("unshare --net --mount ip link add places type bridge");
+        needs("command -v nft");
+    }
+
+    private void needs(String command) {
+        Program.Result tried = Program.script(LIMIT, Map.of(), folder, command);
+        assumeTrue(tried.exitCode() == 0, () -> "skipped: \"" + command + "\" fails here: " + tried.err());
     }
 
     /** Runs a script with the functions of routers.sh, in namespaces of its own. */
@@ -94,8 +97,8 @@ class RoutersTest {
                 cluster left
                 id=$(node_id left)
                 cid=$(echo "behind a forwarded port" | ctl left add -Q -)
-                provided() { at public1 "$KUBO" routing findprovs "$cid" | grep -q "$id"; }
-                until_true provided
+                announced() { at public1 "$KUBO" routing findprovs "$cid" | grep -q "$id"; }
+                until_true announced
                 at public1 "$KUBO" id "$id"
                 stop left
                 """);
@@ -104,9 +107,77 @@ class RoutersTest {
     }
 
     @Test
+    void kubosDelegatedRouterLeadsToAProviderThatSpeaksQuicOnly() throws IOException {
+        String fetched = homes("""
+                new_kubo public1
+                setting public1 Addresses.Gateway '"/ip4/0.0.0.0/tcp/8080"'
+                run_kubo public1
+                delegated=http://$address:8080
+                new_kubo holder $known
+                setting holder Addresses.Swarm '["/ip4/'$address'/udp/4001/quic-v1"]'
+                run_kubo holder
+                cid=$(echo "found by a router" | provided holder)
+                home left port-restricted
+                cluster left
+                arrives left "$cid"
+                at left curl -sfX POST "http://127.0.0.1:5001/api/v0/cat?offline=true&arg=$cid"
+                stop left
+                """);
+
+        assertThat(fetched).contains("found by a router");
+    }
+
+    @Test
+    void blocksComeOverHttpsFromAKuboThatGivesNoneByBitswap() throws IOException {
+        needs("command -v socat && command -v openssl");
+        String fetched = homes("""
+                for i in 1 2; do kubo public$i $known; done
+                new_kubo holder $known
+                setting holder Bitswap.ServerEnabled false
+                setting holder Addresses.Gateway '"/ip4/127.0.0.1/tcp/8080"'
+                setting holder Addresses.AppendAnnounce '["/ip4/'$address'/tcp/443/tls/http"]'
+                openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=holder -addext subjectAltName=IP:$address \\
+                    -keyout key.pem -out certificate.pem 2>/dev/null
+                start holder socat OPENSSL-LISTEN:443,fork,verify=0,cert=certificate.pem,key=key.pem TCP:127.0.0.1:8080
+                run_kubo holder
+                cid=$(seq 300000 | provided holder)
+                home left symmetric
+                SSL_CERT_FILE=$WORK/certificate.pem cluster left
+                arrives left "$cid"
+                at left curl -sfX POST "http://127.0.0.1:5001/api/v0/cat?offline=true&arg=$cid" | wc -l
+                stop left
+                """);
+
+        assertThat(fetched).contains("300000");
+    }
+
+    @Test
+    void kuboFindsContentThroughOurDelegatedRouter() throws IOException {
+        String fetched = homes("""
+                for i in 1 2; do kubo public$i $known; done
+                cid=$(echo "found through Pinion" | provided public2)
+                public ours
+                router=http://$address:8080
+                cluster ours
+                stop ours
+                sed -i 's|"api": {|& "gateway": {"http_listen_multiaddress": "/ip4/0.0.0.0/tcp/8080"},|' ours/service.json
+                again ours
+                new_kubo asks
+                setting asks Routing.Type '"delegated"'
+                setting asks Routing.DelegatedRouters '["'$router'/routing/v1/providers"]'
+                setting asks Provide.Enabled false
+                run_kubo asks
+                until_true at asks timeout 10 "$KUBO" cat "$cid"
+                at asks "$KUBO" cat "$cid"
+                stop ours
+                """);
+
+        assertThat(fetched).contains("found through Pinion");
+    }
+
+    @Test
     void aRouterThatSpeaksUpnpLetsOthersIn() throws IOException {
-        assumeTrue(
-                Program.script(LIMIT, Map.of(), folder, "command -v miniupnpd").exitCode() == 0, "needs miniupnpd");
+        needs("command -v miniupnpd");
 
         String known = homes("""
                 kubo public1

@@ -41,8 +41,9 @@ final class DelegatedRouter {
     private static final long MAX_ANSWER_BYTES = 4 << 20;
     private static final long FIRST_PAUSE_NANOS = 30_000_000_000L;
     private static final int MOST_DOUBLINGS = 5;
-    /** What is of use here: nodes that speak bitswap, or do not say what they speak, at addresses with TCP or without any. */
-    private static final String FILTERS = "?filter-addrs=unknown,tcp&filter-protocols=unknown,transport-bitswap";
+    /** What is of use here: nodes that speak bitswap, or do not say what they speak, at addresses with TCP or QUIC or without any. */
+    private static final String FILTERS =
+            "?filter-addrs=unknown,tcp,quic-v1&filter-protocols=unknown,transport-bitswap";
 
     private static final String GATEWAYS = ",transport-ipfs-gateway-http";
 

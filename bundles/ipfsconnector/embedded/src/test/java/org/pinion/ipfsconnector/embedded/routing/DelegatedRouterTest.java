@@ -76,14 +76,14 @@ class DelegatedRouterTest {
     }
 
     @Test
-    void itIsAskedForNodesThatSpeakBitswapOverTcp() throws Exception {
+    void itIsAskedForNodesThatSpeakBitswapOverTcpOrQuic() throws Exception {
         for (String end : List.of("", "/", "/routing/v1", "/routing/v1/")) {
             assertThat(providers(router(end))).containsExactly(new Provider(PEER, List.of(PRIVATE), List.of()));
         }
         assertThat(asked)
                 .containsOnly(
                         "/routing/v1/providers/" + CID.toV1()
-                                + "?filter-addrs=unknown,tcp&filter-protocols=unknown,transport-bitswap,transport-ipfs-gateway-http");
+                                + "?filter-addrs=unknown,tcp,quic-v1&filter-protocols=unknown,transport-bitswap,transport-ipfs-gateway-http");
     }
 
     @Test
