@@ -134,25 +134,28 @@ final class ApiHandler {
         return otherwise != null;
     }
 
+    /** The decoded path of a request, and what this API's {@link #router} says to it. */
+    record Target(String path, Router.Match match) {}
+
     /**
      * Answers a request.
      *
-     * @param path decoded; null if it cannot be decoded
+     * @param target null if the path cannot be decoded
      */
-    void handle(Request request, Response response, Callback callback, @Nullable String path) {
+    void handle(Request request, Response response, Callback callback, @Nullable Target target) {
         Span span = Span.begin(listeners.get(), request.getHeaders().get("traceparent"));
         if (span != null) {
             request.setAttribute(RequestLogger.SPAN, span);
         }
         Span before = Span.enter(span);
         try {
-            answer(request, response, callback, path);
+            answer(request, response, callback, target);
         } finally {
             Span.enter(before);
         }
     }
 
-    private void answer(Request request, Response response, Callback callback, @Nullable String path) {
+    private void answer(Request request, Response response, Callback callback, @Nullable Target target) {
         EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
         if (otherwise == null) {
             response.getHeaders().put("Server", SERVER);
@@ -160,7 +163,7 @@ final class ApiHandler {
         if (draining && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
             response.getHeaders().put("Connection", "close");
         }
-        Exchange.Request info = info(request, path == null ? "/" : path);
+        Exchange.Request info = info(request, target == null ? "/" : target.path);
         JettyExchange exchange = new JettyExchange(info, request, response);
         WatchedEndPoint socket = WatchedEndPoint.of(request);
         Callback last = callback;
@@ -174,7 +177,7 @@ final class ApiHandler {
             return;
         }
         Callback end = limited(request, endPoint, last);
-        if (path == null) {
+        if (target == null) {
             refuse(
                     exchange,
                     400,
@@ -182,7 +185,7 @@ final class ApiHandler {
                     end);
             return;
         }
-        Router.Match match = router.find(info.method(), path);
+        Router.Match match = target.match;
         if (match.route() != null) {
             request.setAttribute(RequestLogger.ROUTE, match.route().name());
         }

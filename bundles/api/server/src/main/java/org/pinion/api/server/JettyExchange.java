@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.ConnectionMetaData;
@@ -65,6 +66,10 @@ final class JettyExchange implements Exchange {
 
     private int status = 200;
     private boolean committed;
+
+    /** Whether the first write was all of the answer. */
+    private boolean whole;
+
     private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
     private volatile @Nullable String stopped;
     private volatile @Nullable Runnable ending;
@@ -235,14 +240,25 @@ final class JettyExchange implements Exchange {
     @Override
     public CompletableFuture<Void> write(ByteBuffer data) {
         refuseStopped();
+        if (whole && !data.hasRemaining()) {
+            return lastWrite;
+        }
+        boolean first = !committed;
         commit();
+        whole = first && isAll(data);
         CompletableFuture<Void> done = new CompletableFuture<>();
         lastWrite = done;
         response.write(
-                false,
+                whole,
                 data,
                 Callback.from(InvocationType.EITHER, () -> done.complete(null), done::completeExceptionally));
         return done;
+    }
+
+    private boolean isAll(ByteBuffer data) {
+        return data.hasRemaining()
+                && announced.isEmpty()
+                && response.getHeaders().getLongField(HttpHeader.CONTENT_LENGTH) == data.remaining();
     }
 
     @Override
@@ -257,6 +273,8 @@ final class JettyExchange implements Exchange {
         lastWrite.whenComplete((done, failure) -> {
             if (failure != null) {
                 callback.failed(failure);
+            } else if (whole) {
+                callback.succeeded();
             } else {
                 response.write(true, BufferUtil.EMPTY_BUFFER, callback);
             }

@@ -15,6 +15,7 @@ package org.pinion.api.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -68,20 +69,40 @@ final class SharedHandler extends Handler.Abstract {
         deadline.arrived(request.getConnectionMetaData().getConnection().getEndPoint());
         // Go's idle timeout counts between requests only
         request.addIdleTimeoutListener(timeout -> false);
-        String raw = request.getHttpURI().getPath();
-        String path = raw == null ? "/" : Percent.decode(raw, false);
-        ApiHandler api = guests.isEmpty() || path == null ? own : find(request, path);
-        if (api != own) {
-            request.setAttribute(RequestLogger.ATTRIBUTE, api.requestLog());
+        if (Resumption.isUnderWay()) {
+            request.getComponents().getExecutor().execute(() -> passOnLater(request, response, callback));
+        } else {
+            passOn(request, response, callback);
         }
-        api.handle(request, response, callback, path);
         return true;
     }
 
-    private ApiHandler find(Request request, String path) {
-        if (own.router().find(request.getMethod(), path).route() != null) {
-            return own;
+    private void passOnLater(Request request, Response response, Callback callback) {
+        try {
+            passOn(request, response, callback);
+        } catch (RuntimeException e) {
+            callback.failed(e);
         }
+    }
+
+    private void passOn(Request request, Response response, Callback callback) {
+        String raw = request.getHttpURI().getPath();
+        String path = raw == null ? "/" : Percent.decode(raw, false);
+        if (path == null) {
+            own.handle(request, response, callback, null);
+            return;
+        }
+        String method = request.getMethod().toUpperCase(Locale.ROOT);
+        Router.Match match = own.router().find(method, path);
+        ApiHandler api = match.route() != null || guests.isEmpty() ? own : find(request, path);
+        if (api != own) {
+            request.setAttribute(RequestLogger.ATTRIBUTE, api.requestLog());
+            match = api.router().find(method, path);
+        }
+        api.handle(request, response, callback, new ApiHandler.Target(path, match));
+    }
+
+    private ApiHandler find(Request request, String path) {
         List<ApiHandler> here = new ArrayList<>(List.of(own));
         Optional<Multiaddr> address = SocketConnector.address(request);
         for (Guest guest : guests) {

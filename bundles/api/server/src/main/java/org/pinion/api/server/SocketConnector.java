@@ -19,12 +19,9 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -44,8 +41,8 @@ import org.slf4j.LoggerFactory;
 final class SocketConnector extends AbstractConnector {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final long TURN_MILLIS = 2000;
-    /** Threads that are worth reading short requests on. */
-    private static final int READERS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    /** With so few, short requests are done no sooner on several threads. */
+    private static final boolean FEW_PROCESSORS = Runtime.getRuntime().availableProcessors() < 4;
 
     private final OpenSocket listener;
     private final @Nullable LongHeads heads;
@@ -53,27 +50,12 @@ final class SocketConnector extends AbstractConnector {
     private volatile @Nullable Closeable accepting;
 
     SocketConnector(Server server, OpenSocket listener, @Nullable LongHeads heads, ConnectionFactory... factories) {
-        super(server, executor(server), null, null, 0, factories);
+        super(server, new Resumption(server.getThreadPool()), null, null, 0, factories);
         this.listener = listener;
         this.heads = heads;
         this.selectors =
-                new Selectors(new Relief(server.getThreadPool(), getScheduler(), System::nanoTime, READERS == 1));
+                new Selectors(new Relief(server.getThreadPool(), getScheduler(), System::nanoTime, FEW_PROCESSORS));
         installBean(selectors, true);
-    }
-
-    /**
-     * After an answer from another thread Jetty has the connection look for its next request. Pins are answered in groups, so that
-     * many do at once.
-     */
-    private static Executor executor(Server server) {
-        Executor pool = server.getThreadPool();
-        List<Procession> processions = Stream.generate(() -> new Procession(pool, server.getScheduler()))
-                .limit(READERS)
-                .toList();
-        return task -> (task instanceof Connection
-                        ? processions.get(Math.floorMod(task.hashCode(), processions.size()))
-                        : pool)
-                .execute(task);
     }
 
     @Override

@@ -23,7 +23,6 @@ import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.io.ManagedSelector;
-import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.BufferUtil;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * A socket that can be watched for its end while a request is answered. Jetty reads no more than a request, so it does not
  * see that a client has gone. Here one buffer is read ahead and given to whoever reads next.
  */
-final class WatchedEndPoint extends SocketChannelEndPoint {
+final class WatchedEndPoint extends ArmedEndPoint {
     private static final int AHEAD_BYTES = 4096;
 
     private static final ByteBuffer FULL = BufferUtil.toBuffer(
@@ -220,6 +219,9 @@ final class WatchedEndPoint extends SocketChannelEndPoint {
             if (ended) {
                 return -1;
             }
+        }
+        if (Resumption.isUnderWay() && !isInputShutdown()) {
+            return 0;
         }
         int size = super.fill(buffer);
         LongHeads.Head counted = head;

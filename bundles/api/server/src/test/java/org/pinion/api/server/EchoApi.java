@@ -21,9 +21,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
@@ -37,6 +39,10 @@ import org.pinion.spi.http.Route;
 final class EchoApi implements HttpApi {
     final CountDownLatch streaming = new CountDownLatch(1);
     final CountDownLatch failed = new CountDownLatch(1);
+
+    /** Requests to {@code /later}, which wait for the text of their answers. */
+    final BlockingQueue<CompletableFuture<String>> later = new LinkedBlockingQueue<>();
+
     private volatile HttpSettings settings;
 
     EchoApi(HttpSettings settings) {
@@ -83,6 +89,7 @@ final class EchoApi implements HttpApi {
                 new Route("Id", "GET", "/id", exchange -> text(exchange, 200, "id")),
                 new Route("Echo", "POST", "/echo", this::echo),
                 new Route("Endless", "GET", "/endless", this::endless),
+                new Route("Later", "GET", "/later", this::later),
                 new Route("Late", "GET", "/late", this::late),
                 new Route("Early", "POST", "/early", exchange -> {
                     throw new ClusterException(ErrorCode.NOT_FOUND, "it is\nnot there");
@@ -124,6 +131,13 @@ final class EchoApi implements HttpApi {
         } finally {
             failed.countDown();
         }
+    }
+
+    private CompletionStage<Void> later(Exchange exchange) {
+        CompletableFuture<String> text = new CompletableFuture<>();
+        CompletableFuture<Void> answered = text.thenCompose(given -> text(exchange, 200, given));
+        later.add(text);
+        return answered;
     }
 
     private CompletionStage<Void> late(Exchange exchange) throws Exception {
