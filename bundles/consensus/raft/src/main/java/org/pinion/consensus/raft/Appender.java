@@ -18,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -71,20 +72,35 @@ final class Appender extends OpenLogAppender {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
-        if (request != null) {
-            int entries = request.getEntriesCount();
-            lastSent = entries == 0 ? -1 : request.getEntries(entries - 1).getIndex();
-            telling = request.getLeaderCommit();
+        if (request == null) {
+            return null;
         }
+        int entries = request.getEntriesCount();
+        lastSent = entries == 0 ? -1 : request.getEntries(entries - 1).getIndex();
+        if (mayNewsWait(request)) {
+            request = request.toBuilder().setLeaderCommit(told).build();
+        }
+        telling = request.getLeaderCommit();
         return request;
+    }
+
+    /** Never with a change of the members: who is removed hears nothing after it, and keeps what it knows as agreed. */
+    private boolean mayNewsWait(AppendEntriesRequestProto request) {
+        return request.getEntriesCount() > 0
+                && told >= toTell
+                && !pace.isNewsDue(follower, nanos.getAsLong())
+                && request.getEntriesList().stream().allMatch(LogEntryProto::hasStateMachineLogEntry);
     }
 
     /** The engine's loop makes some messages twice; it calls this when the last one leaves. */
     @Override
     protected void resetHeartbeatTrigger() {
         super.resetHeartbeatTrigger();
-        told = telling;
         sentAt = nanos.getAsLong();
+        if (telling > told) {
+            pace.told(follower, sentAt);
+        }
+        told = telling;
     }
 
     /** The engine's loop asks after each answer, and before each message. */

@@ -19,8 +19,9 @@ import java.util.List;
 
 /**
  * Which followers get each entry at once: those that make a majority soonest, and those whose own clients wait. The others rest
- * after a message and get many entries with the next one, for one sync. That changes when a follower gets entries, never what
- * counts as agreed. Decides and does nothing; {@code now} is a monotonic time in nanoseconds. Any thread.
+ * after a message and get many entries with the next one, for one sync. And a follower whose clients do not wait hears what was
+ * agreed once in that time, so that it applies many entries in one go and not beside each sync. That changes when a follower
+ * gets entries and news, never what counts as agreed. Decides and does nothing; {@code now} is a monotonic time in nanoseconds. Any thread.
  */
 final class Pace {
     /** From one message to the next; also how long a write is held up when a quick follower fails. */
@@ -36,11 +37,13 @@ final class Pace {
         private long stored = -1;
         private long restsUntil;
         private long writesUntil;
+        private long nextNews;
         private boolean spare;
 
         private Follower(long now) {
             restsUntil = now;
             writesUntil = now;
+            nextNews = now;
         }
     }
 
@@ -82,6 +85,16 @@ final class Pace {
     synchronized void writes(Follower follower, long now) {
         follower.spare = false;
         follower.writesUntil = now + REST.toNanos();
+    }
+
+    /** It was told that more is agreed. */
+    synchronized void told(Follower follower, long now) {
+        follower.nextNews = now + REST.toNanos();
+    }
+
+    /** Whether a message with entries tells it all that is agreed, or only what it knows. */
+    synchronized boolean isNewsDue(Follower follower, long now) {
+        return now - follower.nextNews >= 0 || now - follower.writesUntil < 0;
     }
 
     /** Nanoseconds for which it still rests; 0 = it does not. */

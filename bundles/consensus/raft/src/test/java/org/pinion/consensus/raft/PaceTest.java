@@ -62,6 +62,17 @@ class PaceTest {
     }
 
     @Test
+    void newsComeOnceInARestUnlessItsClientsWait() {
+        assertThat(pace.isNewsDue(first, 0)).isTrue();
+        pace.told(first, 0);
+        pace.told(second, 0);
+        pace.writes(second, 1);
+        assertThat(pace.isNewsDue(first, REST - 1)).isFalse();
+        assertThat(pace.isNewsDue(first, REST)).isTrue();
+        assertThat(pace.isNewsDue(second, 2)).isTrue();
+    }
+
+    @Test
     void whoCatchesUpDoesNotRest() {
         deliver(first, 1000, 0);
         pace.delivered(second, new Pace.Delivery(0, 64, 1000));
