@@ -66,6 +66,9 @@ full_compiler() {
     done
 }
 
+# Code and heap on few pages: in a virtual machine each one that is looked up is looked up twice.
+pages=()
+[[ $OSTYPE != linux* ]] || pages=(-XX:+UseTransparentHugePages)
 if [ -n "$program_is_peer" ]; then
     case ${PINION_COMPILER:-$(default_compiler)} in
         quick) quick_compiler ;;
@@ -75,9 +78,6 @@ if [ -n "$program_is_peer" ]; then
             exit 1
             ;;
     esac
-    # Code and heap on few pages: in a virtual machine each one that is looked up is looked up twice.
-    pages=()
-    [[ $OSTYPE != linux* ]] || pages=(-XX:+UseTransparentHugePages)
     # Blocks on their way are large and short-lived: room for all of them among what is young spares collections of the whole heap.
     # Netty's usual allocator frees large buffers and clears new ones all the time; the other keeps pieces of a megabyte,
     # and each thread the buffers that it reads into.
@@ -102,7 +102,8 @@ if [ -n "$program_is_peer" ]; then
         fi
     fi
 else
-    program_jvm=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms64m -Xmx256m)
+    # The batches of an import die young where they have the room.
+    program_jvm=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms128m -Xmx256m -Xmn72m "${pages[@]}")
     program_store=1
 fi
 # A class archive at the address that it was made for is not rewritten at each start, and peers of one machine share it.

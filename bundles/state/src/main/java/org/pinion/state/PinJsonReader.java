@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -133,12 +134,10 @@ final class PinJsonReader implements AutoCloseable {
             case "expire_at" -> fields.options.expireAt(time(text()));
             case "metadata" -> fields.options.metadata(metadata());
             case "pin_update" -> fields.options.pinUpdate(Cid.parse(text()));
-            case "origins" ->
-                fields.options.origins(texts().stream().map(Multiaddr::parse).toList());
+            case "origins" -> fields.options.origins(list(Multiaddr::parse));
             case "cid" -> fields.cid = Cid.parse(text());
             case "type" -> fields.type = PinType.ofText(text());
-            case "allocations" ->
-                fields.allocations = texts().stream().map(peers::of).toList();
+            case "allocations" -> fields.allocations = list(peers::of);
             case "max_depth" -> fields.depth = json.getIntValue();
             case "reference" -> fields.reference = Cid.parse(text());
             case "timestamp" -> fields.timestamp = time(text());
@@ -153,15 +152,15 @@ final class PinJsonReader implements AutoCloseable {
         return json.getText();
     }
 
-    private List<String> texts() throws IOException {
+    private <T> List<T> list(Function<String, T> ofText) throws IOException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw new IllegalArgumentException("must be a list");
         }
-        List<String> texts = new ArrayList<>();
+        List<T> all = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            texts.add(text());
+            all.add(ofText.apply(text()));
         }
-        return texts;
+        return List.copyOf(all);
     }
 
     private Map<String, String> metadata() throws IOException {

@@ -22,10 +22,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
@@ -35,7 +35,7 @@ import org.pinion.spi.state.PinFile;
 /** Pins in a temporary file, each as its length and its protobuf form. */
 final class SpooledPins implements PinFile {
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final int MAX_REMEMBERED = 500_000;
+    private static final int MAX_REMEMBERED = 2_000_000;
     private static final int PINS_TOGETHER = 1000;
     private static final PinCodec CODEC = new ProtobufPinCodec();
 
@@ -53,7 +53,7 @@ final class SpooledPins implements PinFile {
     private SpooledPins(Path file, Written written, @Nullable PinLines lines) {
         this.file = file;
         size = written.count;
-        different = written.seen != null;
+        different = written.areDifferent();
         this.lines = lines;
     }
 
@@ -76,17 +76,26 @@ final class SpooledPins implements PinFile {
     /** What is known of the pins in a file. */
     private static final class Written {
         private long count;
-        /** Parts of the hashes of their CIDs; null when one came twice, or there are too many to remember. */
-        private @Nullable Set<Long> seen = new HashSet<>();
+        /** Parts of the hashes of the first CIDs. */
+        private long[] prints = new long[PINS_TOGETHER];
 
         void add(Pin pin) {
-            count++;
-            Set<Long> before = seen;
-            if (before != null
-                    && (before.size() == MAX_REMEMBERED
-                            || !before.add(print(pin.cid().bytes())))) {
-                seen = null;
+            if (count < MAX_REMEMBERED) {
+                if (count == prints.length) {
+                    prints = Arrays.copyOf(prints, Math.min(2 * prints.length, MAX_REMEMBERED));
+                }
+                prints[(int) count] = print(pin.cid().bytes());
             }
+            count++;
+        }
+
+        /** False when one may have come twice, or there are too many to remember. */
+        boolean areDifferent() {
+            if (count > MAX_REMEMBERED) {
+                return false;
+            }
+            Arrays.sort(prints, 0, (int) count);
+            return IntStream.range(1, (int) count).allMatch(i -> prints[i] != prints[i - 1]);
         }
 
         private static long print(byte[] cid) {
