@@ -168,7 +168,6 @@ final class LocalWrites {
             return;
         }
         write(here, group.operations());
-        callers = group.operations().size() + queue.size();
         if (group.more()) {
             try {
                 lane.execute(this::write);
@@ -213,6 +212,7 @@ final class LocalWrites {
     }
 
     private void answer(List<Operation> group, @Nullable ClusterException failure) {
+        callers = group.size() + queue.size(); // now: who has its answer and is back would count twice
         List<Operation> others = group;
         Operation caller = own;
         if (caller != null && group.contains(caller)) {

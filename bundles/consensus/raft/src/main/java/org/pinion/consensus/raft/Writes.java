@@ -241,6 +241,7 @@ final class Writes {
     }
 
     private void agreed(Group group, long index) {
+        next(group);
         CompletableFuture<Void> here = peer.applied(index);
         if (here.isDone()) {
             answers.complete(group.done, null);
@@ -254,7 +255,6 @@ final class Writes {
                         }
                     });
         }
-        next(group);
     }
 
     private void tryAgain(Group group, ClusterException failure) {
@@ -277,10 +277,11 @@ final class Writes {
     }
 
     private void fail(Group group, ClusterException failure) {
-        answers.complete(group.done, failure);
         next(group);
+        answers.complete(group.done, failure);
     }
 
+    /** Before the answers: who is back by then would count twice, and the next group would wait for nobody. */
     private void next(Group last) {
         underWay = null;
         long worth = Math.max((nanos.getAsLong() - last.start) / 2, last.done.size() * TURNAROUND.toNanos());

@@ -40,11 +40,15 @@ class WritesTest {
 
     private final ManualExecutors time = new ManualExecutors();
     private final Leader leader = new Leader();
+
+    /** Given at once, as by a thread that is quicker than the lane. */
+    private final Answers answers = new Answers(new ManualExecutors(), "answers");
+
     private final Writes writes = new Writes(
             time.lane("writes", 100),
             leader,
             Settings.of(TestSection.of("consensus.raft", Map.of())),
-            new Answers(time, "answers"),
+            answers,
             time::nanoTime);
     private int last;
 
@@ -141,6 +145,18 @@ class WritesTest {
     }
 
     @Test
+    void aCallerThatIsBackAtOnceIsNotWaitedForASecondTime() {
+        write(1);
+        write(2 * HALF - 2);
+        write().thenRun(this::write);
+        leader.agree();
+        write(1);
+        leader.agree();
+        write(2 * HALF - 1);
+        assertThat(leader.groups).containsExactly(1, 2 * HALF, 2 * HALF);
+    }
+
+    @Test
     void fewCallersAreNeverHeldUp() {
         write(1);
         write(3);
@@ -154,8 +170,12 @@ class WritesTest {
 
     private void write(int count) {
         for (int i = 0; i < count; i++) {
-            byte[] content = ByteBuffer.allocate(Integer.BYTES).putInt(last++).array();
-            writes.submit(new Change(Cid.v1(Cid.RAW, Multihash.sha256(content)), null));
+            write();
         }
+    }
+
+    private CompletionStage<Void> write() {
+        byte[] content = ByteBuffer.allocate(Integer.BYTES).putInt(last++).array();
+        return writes.submit(new Change(Cid.v1(Cid.RAW, Multihash.sha256(content)), null));
     }
 }
