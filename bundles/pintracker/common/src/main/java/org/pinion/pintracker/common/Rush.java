@@ -42,8 +42,11 @@ final class Rush {
 
     private static final long SILENCE_NANOS = 2 * STEP.toNanos();
 
-    /** Share of all processors that is in use, from which on pinning would want more than the rest. */
-    private static final double BUSY = 1.0 / 3;
+    /**
+     * Share of all processors that is in use, from which on pinning would want more than the rest. One client that waits for a
+     * quick disk keeps about a third of two busy.
+     */
+    private static final double BUSY = 1.0 / 4;
 
     /** The system counts in hundredths of a second. */
     private static final long LOAD_NANOS = Duration.ofMillis(500).toNanos();
