@@ -105,8 +105,9 @@ final class DailyBench {
                 Bench.median(
                         ROUNDS, () -> Bench.seconds(() -> peer.command("state", "export", "-f", copy.toString()))));
         peer.start();
-        figures.put("list of all pins", listing(peer, "/allocations"));
+        figures.put("list of all pins, just imported", listing(peer, "/allocations"));
         figures.put("status of all pins", listing(peer, "/pins"));
+        figures.put("list of all pins, later", listing(peer, "/allocations"));
         figures.put("memory then (VmRSS, MB)", ProcessUse.megabytes(peer.pid(), "VmRSS"));
         peer.stop();
         figures.forEach((what, figure) -> table.row(what + ", " + who, what.contains("MB)") ? "MB" : "s", figure));
