@@ -136,14 +136,14 @@ public final class Multihash implements Comparable<Multihash> {
     /** To ask the providers for one takes longer than to hash a small block. */
     private static MessageDigest newSha256() {
         try {
-            return (MessageDigest) Unused.SHA_256.clone();
+            return (MessageDigest) Pristine.SHA_256.clone();
         } catch (CloneNotSupportedException ofAnotherProvider) {
             return Hashes.jdkDigest("SHA-256");
         }
     }
 
     /** Made at the first use: most commands hash nothing. */
-    private static final class Unused {
+    private static final class Pristine {
         static final MessageDigest SHA_256 = Hashes.jdkDigest("SHA-256");
     }
 
