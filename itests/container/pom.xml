@@ -14,6 +14,10 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Its tests wait more than they work. -->
+    <forkCount>2</forkCount>
+    <!-- A fork that is used again gets its next class on standard input, and stopped hearing after a stock Karaf ran. -->
+    <reuseForks>false</reuseForks>
     <pax.exam.version>4.14.0</pax.exam.version>
   </properties>
 

@@ -12,6 +12,11 @@
   <artifactId>org.pinion.consensus.raft</artifactId>
   <name>Pinion :: consensus :: raft</name>
 
+  <properties>
+    <!-- Its tests wait more than they work. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.pinion</groupId>

@@ -12,6 +12,11 @@
   <artifactId>org.pinion.libp2p.host</artifactId>
   <name>Pinion :: libp2p :: host</name>
 
+  <properties>
+    <!-- Its tests wait more than they work. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.pinion</groupId>
