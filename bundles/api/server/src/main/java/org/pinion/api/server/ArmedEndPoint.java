@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A socket that stays with the selector between requests. Jetty takes it out while a request is answered, and an answer from
  * another thread has to wake the selector to put it in again. Here it is taken out only when bytes come that nobody waits for.
- * Any thread.
+ * So a reader may be told of bytes that it has read meanwhile. Any thread.
  */
 class ArmedEndPoint extends SocketChannelEndPoint {
     private final Object lock = new Object();

@@ -144,6 +144,10 @@ final class WatchedEndPoint extends ArmedEndPoint {
             }
             watching = true;
         }
+        awaitBytes();
+    }
+
+    private void awaitBytes() {
         if (!super.tryFillInterested(Callback.from(this::readable, this::failed))) {
             synchronized (lock) {
                 watching = false;
@@ -161,8 +165,8 @@ final class WatchedEndPoint extends ArmedEndPoint {
     private void readable() {
         Callback next;
         Runnable task = null;
+        boolean inVain = false;
         synchronized (lock) {
-            watching = false;
             next = reader;
             reader = null;
             if (next == null) {
@@ -171,7 +175,12 @@ final class WatchedEndPoint extends ArmedEndPoint {
                     task = gone;
                     gone = null;
                 }
+                inVain = !ended && !ahead.hasRemaining(); // the selector saw bytes of the request itself
             }
+            watching = inVain;
+        }
+        if (inVain) {
+            awaitBytes();
         }
         if (next != null) {
             next.succeeded();
