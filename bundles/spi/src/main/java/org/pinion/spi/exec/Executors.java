@@ -63,4 +63,11 @@ public interface Executors {
     default double processorLoad() {
         return -1;
     }
+
+    /**
+     * Offers this thread's processor to threads that wait for one; returns at once if none does. For the short steps of work
+     * that nobody waits for. A hint, which may do nothing; on a busy machine it can take milliseconds, so work that falls
+     * behind does without.
+     */
+    default void giveWay() {}
 }

@@ -166,6 +166,11 @@ final class Engine implements AutoCloseable {
         return division.getInfo().isLeaderReady();
     }
 
+    /** The last entry that this peer has and knows as agreed. */
+    long committed() {
+        return division.getRaftLog().getLastCommittedIndex();
+    }
+
     /** The members, sorted. */
     List<PeerId> members() {
         return division.getRaftConf().getCurrentPeers().stream()

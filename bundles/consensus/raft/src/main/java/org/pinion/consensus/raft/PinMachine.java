@@ -75,6 +75,9 @@ final class PinMachine extends BaseStateMachine {
         /** Somebody else leads, or the same in another term. */
         void leaderChanged();
 
+        /** An entry that no caller of this peer waits for is between two short steps. */
+        void unhurried(long index);
+
         /** What was agreed cannot be written here; told again and again until it can. */
         void stuck();
 
@@ -163,7 +166,7 @@ final class PinMachine extends BaseStateMachine {
         startFromNothing(last);
         for (int from = 0; from < changes.size(); ) {
             int to = distinct(changes, from);
-            apply(changes.subList(from, to), to == changes.size() ? last : null);
+            apply(changes.subList(from, to), last, to == changes.size());
             from = to;
         }
         reached(last);
@@ -210,7 +213,8 @@ final class PinMachine extends BaseStateMachine {
         return to;
     }
 
-    private void apply(List<Change> changes, @Nullable TermIndex last) {
+    private void apply(List<Change> changes, TermIndex entry, boolean ends) {
+        step(entry);
         boolean room = changes.stream().allMatch(change -> change.value() == null);
         WriteBatch batch = new WriteBatch(room ? Purpose.MAKING_ROOM : Purpose.RECORDS);
         List<PinChange> done = new ArrayList<>(changes.size());
@@ -226,10 +230,17 @@ final class PinMachine extends BaseStateMachine {
                 old.ifPresent(pin -> done.add(new PinChange(pin, false)));
             }
         }
-        if (last != null) {
-            Storage.applied(batch, last);
+        if (ends) {
+            Storage.applied(batch, entry);
         }
+        step(entry);
         write(batch, done);
+    }
+
+    private void step(TermIndex entry) {
+        if (!applied.isAwaited()) {
+            observer.unhurried(entry.getIndex());
+        }
     }
 
     /**

@@ -46,6 +46,9 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     /** How late other peers may hear of a change when no other one follows: a message for each costs as much as a change. */
     private static final Duration NEWS = Duration.ofMillis(50);
 
+    /** Agreed entries that may wait for the pin set while other threads go first; about as many as one {@link #NEWS} brings. */
+    private static final int MOST_BEHIND = 32;
+
     private static final Duration MOST_TO_END = Duration.ofSeconds(8);
 
     private final PeerId self;
@@ -146,6 +149,14 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
 
     @Override
     public void leaderChanged() {}
+
+    /** The leader's clients wait for the next entry to be on this peer's disk, not for the last one to be in its pin set. */
+    @Override
+    public void unhurried(long index) {
+        if (started && !engine.leads() && engine.committed() - index < MOST_BEHIND) {
+            executors.giveWay();
+        }
+    }
 
     /** A leader answers when its own pin set has a change, so that all would wait for this peer's disk. */
     @Override

@@ -15,12 +15,14 @@ package org.pinion.consensus.raft;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.pinion.config.TestSection;
 import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.exec.ExecutorsComponent;
@@ -39,6 +41,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -59,6 +62,7 @@ final class TestPeer implements AutoCloseable {
     private final RaftConsensus consensus;
     private final Path folder;
     private volatile Runnable beforeWrite = () -> {};
+    private final AtomicInteger gaveWay = new AtomicInteger();
     private boolean closed;
 
     TestPeer(PrivateKey key, Path folder, boolean joins, Map<String, Object> settings, List<PinsetListener> listeners) {
@@ -76,7 +80,7 @@ final class TestPeer implements AutoCloseable {
         consensus = new RaftConsensus(
                 services.context(),
                 host,
-                executors,
+                counting(),
                 PeerId.of(key),
                 folder,
                 Settings.of(TestSection.of("consensus.raft", all)));
@@ -92,6 +96,21 @@ final class TestPeer implements AutoCloseable {
         services.put(PinStateWriter.class, pins);
         services.put(PinCodec.class, new ProtobufPinCodec());
         services.put(ClusterConfig.class, () -> settings(joins));
+    }
+
+    private Executors counting() {
+        return (Executors) Proxy.newProxyInstance(
+                Executors.class.getClassLoader(), new Class<?>[] {Executors.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("giveWay")) {
+                        gaveWay.incrementAndGet();
+                    }
+                    return method.invoke(executors, arguments);
+                });
+    }
+
+    /** How often it has let other threads go first. */
+    int gaveWay() {
+        return gaveWay.get();
     }
 
     private static ClusterSettings settings(boolean joins) {

@@ -121,7 +121,7 @@ final class Engine {
                         means.changesMissed.run();
                     }
                 },
-                () -> rush.isOn(executors.nanoTime()));
+                new Intake.Hurry(() -> rush.isOn(executors.nanoTime()), executors::giveWay));
         results = new Results(log, rows, means.listener, intake::missed);
         this.settings = settings;
         operations = new Operations(() -> this.settings);

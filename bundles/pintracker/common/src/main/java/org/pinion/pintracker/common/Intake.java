@@ -39,6 +39,9 @@ final class Intake {
     /** So many are worth a turn at once. */
     private static final int ENOUGH = 1024;
 
+    /** In a rush other threads go first after so many changes, about a tenth of a millisecond. */
+    private static final int STEP = 16;
+
     /** For a lane that is busy with something else. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -46,7 +49,7 @@ final class Intake {
     private final Lane lane;
     private final Taker taker;
     private final Runnable changesMissed;
-    private final BooleanSupplier rush;
+    private final Hurry hurry;
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean planned = new AtomicBoolean();
@@ -67,9 +70,17 @@ final class Intake {
         void take(Pin pin, boolean gone);
     }
 
+    /**
+     * Whether others are in more of a hurry.
+     *
+     * @param isOn whether there is a {@link Rush}
+     * @param giveWay lets other threads go first
+     */
+    record Hurry(BooleanSupplier isOn, Runnable giveWay) {}
+
     /** {@code changesMissed} is called when changes did not fit, or could not be taken up, and have to be looked up. */
-    Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed, BooleanSupplier rush) {
-        this.rush = rush;
+    Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed, Hurry hurry) {
+        this.hurry = hurry;
         this.log = log;
         this.lane = lane;
         this.taker = taker;
@@ -111,7 +122,7 @@ final class Intake {
         }
         try {
             lane.execute(() -> {
-                takeAll();
+                takeAll(false);
                 done.complete(null);
             });
         } catch (RejectedExecutionException fullOrClosed) {
@@ -122,21 +133,25 @@ final class Intake {
 
     private void drain() {
         nextTurn.cancel();
-        if (rush.getAsBoolean()) {
+        boolean rush = hurry.isOn.getAsBoolean();
+        if (rush) {
             nextTurn = lane.schedule(Rush.STEP, this::drain);
         } else {
             planned.set(false); // what comes from now on may need another turn
         }
-        takeAll();
+        takeAll(rush);
     }
 
-    private void takeAll() {
+    private void takeAll(boolean givingWay) {
         for (int left = waiting.get(); left > 0; left--) {
             Change change = changes.poll();
             if (change == null) {
                 return; // counted, not there yet: whoever adds it plans the next turn
             }
             take(change);
+            if (givingWay && left % STEP == 0 && waiting.get() < ENOUGH) {
+                hurry.giveWay.run();
+            }
         }
     }
 
