@@ -29,7 +29,10 @@ final class GatheredLines {
     private static final String PLAIN = "pinion.log.plain";
 
     private static final long WAIT_MILLIS = 100;
-    private static final int MAX_CHARS = 64 << 10;
+    /** From so many on they are written without that wait. */
+    private static final int ENOUGH_CHARS = 64 << 10;
+    /** From so many on by who adds one, who then waits for the log. */
+    private static final int MAX_CHARS = 4 * ENOUGH_CHARS;
 
     /** The appenders of these write what they get, and add nothing. */
     private final Logger toConsole = LoggerFactory.getLogger("org.pinion.lines.console");
@@ -43,6 +46,9 @@ final class GatheredLines {
     private final String logger;
     private final StringBuilder console = new StringBuilder();
     private final StringBuilder file = new StringBuilder();
+    /** Held by who writes, to keep the order; lines are added meanwhile. */
+    private final Object writing = new Object();
+
     private boolean closed;
 
     /** Lines in the name of a logger, of level info. */
@@ -61,8 +67,15 @@ final class GatheredLines {
      * @param timers writes it soon
      * @param millis when it happened, since 1970
      */
-    synchronized void add(Scheduler timers, long millis, String line) {
-        boolean first = console.isEmpty();
+    void add(Scheduler timers, long millis, String line) {
+        if (!gather(timers, millis, line)) {
+            write();
+        }
+    }
+
+    /** False if it cannot be left to the timers. */
+    private synchronized boolean gather(Scheduler timers, long millis, String line) {
+        int before = console.length();
         start(console, millis).append(logger, logger.lastIndexOf('.') + 1, logger.length());
         console.append('\t').append(line).append('\n');
         start(file, millis)
@@ -71,10 +84,13 @@ final class GatheredLines {
                 .append(Thread.currentThread().getName());
         file.append('\t').append(line).append('\n');
         if (closed || console.length() >= MAX_CHARS) {
-            write();
-        } else if (first) {
-            timers.schedule(this::write, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            return false;
         }
+        boolean enough = before < ENOUGH_CHARS && console.length() >= ENOUGH_CHARS;
+        if (enough || before == 0) {
+            timers.schedule(this::write, enough ? 0 : WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return true;
     }
 
     private StringBuilder start(StringBuilder to, long millis) {
@@ -84,18 +100,28 @@ final class GatheredLines {
         return to.append(offsets.of(second)).append("\tINFO\t");
     }
 
-    private synchronized void write() {
-        if (!console.isEmpty()) {
-            toConsole.info(console.toString());
-            toFile.info(file.toString());
-            console.setLength(0);
-            file.setLength(0);
+    private void write() {
+        synchronized (writing) {
+            String forConsole;
+            String forFile;
+            synchronized (this) {
+                forConsole = console.toString();
+                forFile = file.toString();
+                console.setLength(0);
+                file.setLength(0);
+            }
+            if (!forConsole.isEmpty()) {
+                toConsole.info(forConsole);
+                toFile.info(forFile);
+            }
         }
     }
 
     /** Writes what is left; lines that come after it are written at once. */
-    synchronized void close() {
-        closed = true;
+    void close() {
+        synchronized (this) {
+            closed = true;
+        }
         write();
     }
 }
