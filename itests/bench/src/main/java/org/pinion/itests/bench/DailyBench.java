@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Program;
@@ -41,6 +42,7 @@ final class DailyBench {
     private static final int STATUSES = 2_000;
     private static final int WARM_UP_MEGABYTES = 64;
     private static final int MEGABYTES = 256;
+    private static final String STATUS = "status of one pin";
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final Path folder;
@@ -68,11 +70,13 @@ final class DailyBench {
                 TestPeer inside = ours("inside", json -> {})) {
             Map<String, Double> reference = measure("the reference", Peer.of(theirs));
             Map<String, Double> besideKubo = measure("ours beside Kubo", Peer.of(beside));
+            double asked = status(kubo);
             Map<String, Double> withNode = measure("ours, IPFS node inside", Peer.of(inside));
             reference.forEach((what, figure) -> {
                 table.row(what + ", beside Kubo", "times", figure / besideKubo.getOrDefault(what, Double.NaN));
                 table.row(what + ", node inside", "times", figure / withNode.getOrDefault(what, Double.NaN));
             });
+            table.row(STATUS + ", Kubo asked directly", "times", reference.getOrDefault(STATUS, Double.NaN) / asked);
         }
     }
 
@@ -94,7 +98,7 @@ final class DailyBench {
         peer.start();
         add(peer, WARM_UP_MEGABYTES);
         figures.put("add of " + MEGABYTES + " MB", Bench.median(ROUNDS, () -> add(peer, MEGABYTES)));
-        figures.put("status of one pin", status(peer));
+        figures.put(STATUS, status(peer));
         peer.stop();
         figures.put(
                 "state import of " + PINS + " pins",
@@ -115,13 +119,7 @@ final class DailyBench {
     }
 
     private static double listing(Peer peer, String path) throws Exception {
-        return Bench.median(ROUNDS, () -> {
-            Listing listing = Listing.of(peer.apiPort(), path);
-            if (listing.lines() < PINS) {
-                throw new IllegalStateException(path + " gave " + listing.lines() + " lines\n" + peer.log());
-            }
-            return listing.seconds();
-        });
+        return Bench.median(ROUNDS, () -> Listing.secondsOf(peer.apiPort(), path, PINS, peer::log));
     }
 
     /** Seconds for one, of pins that the IPFS node has. */
@@ -136,15 +134,20 @@ final class DailyBench {
                     return waiting == 0 ? "" : waiting + " pins wait";
                 },
                 peer::log);
-        return 1
-                / Bench.median(
-                        ROUNDS,
-                        () -> PinLoad.perSecond(
-                                peer.apiPort(),
-                                1,
-                                STATUSES,
-                                new AtomicInteger(),
-                                number -> "GET /pins/" + PinClient.cid(number % PINNED)));
+        return secondsEach(peer.apiPort(), "GET /pins/");
+    }
+
+    /** Seconds for what either peer beside it asks Kubo for each status. */
+    private static double status(KuboNode kubo) throws Exception {
+        IntFunction<String> pin = number -> "POST /api/v0/pin/add?arg=" + PinClient.cid(number);
+        PinLoad.perSecond(kubo.apiPort(), 1, PINNED, new AtomicInteger(), pin);
+        return secondsEach(kubo.apiPort(), "POST /api/v0/pin/ls?stream=true&type=recursive&arg=");
+    }
+
+    /** Seconds for a request that ends with a pinned CID, one after the other. */
+    private static double secondsEach(int port, String request) throws Exception {
+        IntFunction<String> requests = number -> request + PinClient.cid(number % PINNED);
+        return 1 / Bench.median(ROUNDS, () -> PinLoad.perSecond(port, 1, STATUSES, new AtomicInteger(), requests));
     }
 
     private double add(Peer peer, int megabytes) throws IOException {

@@ -31,7 +31,7 @@ import org.pinion.itests.testkit.TestPeer;
 
 /**
  * How long a new peer takes from its start until it holds a large pin set: ours from ours and, where the reference is on
- * this machine, ours and theirs from theirs, side by side.
+ * this machine, ours and theirs from theirs, side by side. And how long the status of all pins at both peers takes then.
  */
 final class JoinBench {
     private static final int PINS = 200_000;
@@ -40,6 +40,7 @@ final class JoinBench {
     /** Pins that are looked for one by one; nodes of the DAG hold thousands. */
     private static final int SAMPLES = 400;
 
+    private static final int LISTINGS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private final Path folder;
@@ -65,25 +66,31 @@ final class JoinBench {
         }
         Path reference = others.get().reference();
         try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo")).awaitReady()) {
-            double ours = toOurs(holder -> {
+            Seconds ours = toOurs(holder -> {
                 try (ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("their-guest"), kubo)) {
                     joins("a reference peer joins ours", theirs, holder.clusterAddress());
                 }
             });
-            table.row(
-                    "a new peer holds " + PINS + " pins, ours : the reference",
-                    "times",
-                    toTheirs(reference, kubo) / ours);
+            Seconds theirs = toTheirs(reference, kubo);
+            table.row("a new peer holds " + PINS + " pins, ours : the reference", "times", theirs.join / ours.join);
+            table.row("status of all pins, two peers, ours : the reference", "times", theirs.status / ours.status);
         }
     }
+
+    /**
+     * What two peers of one kind take.
+     *
+     * @param join until the new one holds all pins
+     * @param status for the status of all pins at both
+     */
+    private record Seconds(double join, double status) {}
 
     /** Another one that joins our peer. */
     private interface Guest {
         void joins(TestPeer holder) throws IOException;
     }
 
-    /** Seconds that our peer takes. */
-    private double toOurs(Guest guest) throws IOException {
+    private Seconds toOurs(Guest guest) throws Exception {
         try (TestPeer holder = peer("ours-holder");
                 TestPeer joiner = peer("ours-joiner")) {
             holder.service("state", "import", "-f", export.toString()).expectSuccess();
@@ -93,7 +100,9 @@ final class JoinBench {
             Bench.awaitQuiet(holder);
             joiner.knows(List.of(holder));
             long pid = joiner.startWithoutWaiting().pid();
-            double seconds = row("our peer joins ours and holds " + PINS + " pins", pid, joiner.apiPort(), joiner::log);
+            Seconds seconds = new Seconds(
+                    row("our peer joins ours and holds " + PINS + " pins", pid, joiner.apiPort(), joiner::log),
+                    statusOfAll("ours", holder.apiPort(), joiner.apiPort(), joiner.id(), joiner::log));
             joiner.stop();
             guest.joins(holder);
             holder.stop();
@@ -127,14 +136,15 @@ final class JoinBench {
      */
     private record Held(int pins, IntFunction<String> cids) {}
 
-    /** Seconds that their peer takes. */
-    private double toTheirs(Path reference, KuboNode kubo) throws IOException {
+    private Seconds toTheirs(Path reference, KuboNode kubo) throws Exception {
         try (ReferencePeer holder = new ReferencePeer(reference, folder.resolve("their-holder"), kubo)) {
             holder.run("state", "import", "-f", export.toString());
             holder.startWithoutWaiting().awaitAnswer();
-            double seconds;
+            Seconds seconds;
             try (ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("their-joiner"), kubo)) {
-                seconds = joins("a reference peer joins theirs", theirs, holder.clusterAddress());
+                seconds = new Seconds(
+                        joins("a reference peer joins theirs", theirs, holder.clusterAddress()),
+                        statusOfAll("the reference", holder.apiPort(), theirs.apiPort(), theirs.id(), theirs::log));
             }
             try (TestPeer ours = peer("ours-at-theirs")) {
                 ours.changeConfiguration(json -> Others.useKubo(json, kubo));
@@ -144,6 +154,24 @@ final class JoinBench {
             }
             return seconds;
         }
+    }
+
+    /** Asked at the holder, once the joiner has all pins and is among those who are asked. */
+    private double statusOfAll(String who, int holderPort, int joinerPort, String joinerId, Supplier<String> log)
+            throws Exception {
+        Await.until(
+                "both peers tell of all pins",
+                LIMIT,
+                () -> {
+                    String one =
+                            Rest.send("GET", holderPort, "/pins/" + Pins.cid(0)).body();
+                    int held = Listing.of(joinerPort, "/pins?local=true").lines();
+                    return held == PINS && one.contains(joinerId) ? "" : held + " pins; " + one;
+                },
+                log);
+        double seconds = Bench.median(LISTINGS, () -> Listing.secondsOf(holderPort, "/pins", PINS, log));
+        table.row("status of all pins, two peers, " + who, "s", seconds);
+        return seconds;
     }
 
     private double joins(String what, ReferencePeer theirs, String holder) throws IOException {

@@ -16,6 +16,7 @@ package org.pinion.itests.bench;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.util.function.Supplier;
 
 /**
  * One listing.
@@ -25,6 +26,15 @@ import java.net.URI;
  * @param lines how many lines came
  */
 record Listing(double firstByteSeconds, double seconds, int lines) {
+
+    /** How long one takes that must have so many lines at least. */
+    static double secondsOf(int port, String path, int least, Supplier<String> log) throws IOException {
+        Listing listing = of(port, path);
+        if (listing.lines < least) {
+            throw new IllegalStateException(path + " gave " + listing.lines + " lines\n" + log.get());
+        }
+        return listing.seconds;
+    }
 
     static Listing of(int port, String path) throws IOException {
         long start = System.nanoTime();

@@ -38,7 +38,9 @@ final class RaftBench {
     private static final int CLIENTS = 32;
     private static final int TURNS = 3;
     private static final int ROUNDS = 3;
-    private static final int WARM_UP = 20_000;
+    /** At each of two peers, together as many as in {@link PinBench}: Java compiles the ciphers until about then. */
+    private static final int WARM_UP = 30_000;
+
     private static final int ONE = 500;
     private static final int MANY = 15_000;
 
