@@ -32,7 +32,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -45,6 +47,7 @@ public final class TestPeer implements AutoCloseable {
     private static final int FIRST_PORT = 12_000;
     private static final int PORTS_END = 32_000;
     private static final int PORT_TRIES = 100;
+    private static final Set<Integer> PORTS_GIVEN = ConcurrentHashMap.newKeySet();
     private static final Duration START = Duration.ofSeconds(60);
     private static final Duration STOP = Duration.ofSeconds(30);
     private static final List<String> APIS = List.of("restapi", "ipfsproxy", "pinsvcapi", "kuborpc", "gateway");
@@ -403,11 +406,17 @@ public final class TestPeer implements AutoCloseable {
         return folder.resolve("daemon.log");
     }
 
-    /** A port that was free a moment ago, below those that systems give to outgoing connections. */
+    /**
+     * A port that was free a moment ago, below those that systems give to outgoing connections. None comes twice in a
+     * process: its first taker may not listen yet, or be between a stop and a start.
+     */
     public static int freePort() {
         IOException last = new IOException("no port was tried");
         for (int i = 0; i < PORT_TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, PORTS_END);
+            if (!PORTS_GIVEN.add(port)) {
+                continue;
+            }
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException taken) {
