@@ -193,7 +193,7 @@ final class Engine implements AutoCloseable {
                 info.getCurrentTerm(),
                 leader == null ? "" : leader.toString(),
                 Math.max(log.getNextIndex() - 1, log.getSnapshotIndex()),
-                log.getLastCommittedIndex(),
+                committed(),
                 info.getLastAppliedIndex(),
                 log.getSnapshotIndex(),
                 membersSince(),
