@@ -29,7 +29,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestPeer;
@@ -96,6 +99,30 @@ class RaftFaultsTest {
             clients.end();
 
             stopWhileOthersAreAsked(peers, peers.leader(alone), NEW_LEADER);
+        }
+    }
+
+    /** As when its machine loses power or its cable: no connection ends, and nothing is answered. */
+    @Test
+    void whatWasPassedOnToALeaderThatFallsSilentIsDoneByTheNextOne() throws Exception {
+        try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
+            TestPeer silent = peers.leader(peers.all().get(0));
+            TestPeer one = peers.besides(silent);
+            TestPeer other = peers.besides(silent, one);
+            assertThat(List.of(status(one, RaftPeers.cid("one")), status(other, RaftPeers.cid("other"))))
+                    .containsOnly(200);
+
+            Program.signal("STOP", silent.pid());
+            CompletableFuture<Integer> pin = CompletableFuture.supplyAsync(() -> status(one, RaftPeers.cid("then")));
+            FutureTask<Rest.Answer> removal =
+                    new FutureTask<>(() -> Rest.send("DELETE", other.apiPort(), "/peers/" + silent.id()));
+            new Thread(removal).start();
+
+            assertThat(pin).succeedsWithin(NEW_LEADER).isEqualTo(200);
+            assertThat(removal).succeedsWithin(NEW_LEADER).isEqualTo(new Rest.Answer(204, ""));
+            Program.signal("CONT", silent.pid());
+            assertThat(silent.awaitEnd()).as("it learns that it was removed").isZero();
+            assertThat(RaftPeers.pins(other)).hasSize(3);
         }
     }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Links;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Whatever happens to three peers under raft for minutes, what their clients saw of each pin has one order of changes. */
@@ -48,7 +49,7 @@ class RaftHistoryTest {
                 TestPeer any = peers.all().get(random.nextInt(peers.all().size()));
                 TestPeer victim = random.nextBoolean() ? any : peers.leader(any);
                 int millis = random.nextInt(4000);
-                switch (random.nextInt(4)) {
+                switch (random.nextInt(5)) {
                     case 0 -> {
                         victim.kill();
                         Thread.sleep(millis);
@@ -64,6 +65,11 @@ class RaftHistoryTest {
                         links.allow((from, to) -> false);
                         Thread.sleep(millis);
                         links.allow((from, to) -> true);
+                    }
+                    case 3 -> {
+                        Program.signal("STOP", victim.pid());
+                        Thread.sleep(millis);
+                        Program.signal("CONT", victim.pid());
                     }
                     default -> {
                         peers.all().forEach(TestPeer::kill);

@@ -51,6 +51,7 @@ final class Members {
     private final PeerId self;
     private final Engine engine;
     private final Transport transport;
+    private final Redirects redirects;
     private final Settings settings;
     private final Lane lane;
     /** For calls of the engine that change something: they wait for its locks, and it answers while it holds them. */
@@ -64,10 +65,17 @@ final class Members {
     /** In the lane. */
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
 
-    Members(PeerId self, Engine engine, Transport transport, Settings settings, Executors executors) {
+    Members(
+            PeerId self,
+            Engine engine,
+            Transport transport,
+            Redirects redirects,
+            Settings settings,
+            Executors executors) {
         this.self = self;
         this.engine = engine;
         this.transport = transport;
+        this.redirects = redirects;
         this.settings = settings;
         this.executors = executors;
         standing = new Standing(executors.clock());
@@ -137,7 +145,7 @@ final class Members {
             }
             return leader.equals(self)
                     ? here.get()
-                    : transport.ask(leader, question, peer.bytes(), CHANGE).thenApply(done -> null);
+                    : redirects.ask(leader, question, peer.bytes(), CHANGE).thenApply(done -> null);
         });
     }
 

@@ -58,6 +58,7 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     private final ChangeFeed feed;
     private final HostRpc rpc;
     private final Engine engine;
+    private final Redirects redirects;
     private final Writes writes;
     private final Members members;
     private final Readiness readiness;
@@ -101,8 +102,9 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
             transport.close();
             throw e;
         }
+        redirects = new Redirects(transport, engine);
         writes = new Writes(lane, this, settings, answers, means.executors()::nanoTime);
-        members = new Members(self, engine, transport, settings, means.executors());
+        members = new Members(self, engine, transport, redirects, settings, means.executors());
         readiness = new Readiness(engine, members, lane, settings);
         transport.serve(this::answer);
         readiness.look();
@@ -148,7 +150,11 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     }
 
     @Override
-    public void leaderChanged() {}
+    public void leaderChanged() {
+        if (started) {
+            lane.executeAlways(redirects::look); // the engine holds its locks
+        }
+    }
 
     /** The leader's clients wait for the next entry to be on this peer's disk, not for the last one to be in its pin set. */
     @Override
@@ -189,7 +195,7 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
                     tellOthersSoon();
                     return index;
                 })
-                : transport
+                : redirects
                         .ask(leader, Question.WRITE, Writes.request(client, number, entry), atMost)
                         .thenApply(index -> ByteBuffer.wrap(index).getLong());
     }

@@ -102,14 +102,6 @@ final class Transport implements AutoCloseable {
         }
     }
 
-    /** Ends the streams to a peer that is no member any more. */
-    void forget(PeerId peer) {
-        Line line = lines.remove(peer);
-        if (line != null) {
-            line.close();
-        }
-    }
-
     @Override
     public void close() {
         closed = true;
