@@ -49,6 +49,7 @@ final class Appender extends OpenLogAppender {
 
     private long sentAt;
     private long telling = -1;
+    private boolean isSnapshotTold;
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo info, Pace pace, LongSupplier nanos) {
         super(server, state, info);
@@ -111,7 +112,16 @@ final class Appender extends OpenLogAppender {
                     follower, new Pace.Delivery(sentAt, lastSent, getRaftLog().getNextIndex() - 1));
             lastSent = -1;
         }
+        tellOfSnapshot();
         return areEntriesDue();
+    }
+
+    /** The leader looks how far a new member is when that has taken entries; without any, only after an election's timeout. */
+    private void tellOfSnapshot() {
+        if (!isSnapshotTold && getFollower().hasAttemptedToInstallSnapshot()) {
+            isSnapshotTold = true;
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
     }
 
     private boolean areEntriesDue() {

@@ -115,6 +115,18 @@ class RaftClusterTest {
         peers.forEach(peer -> awaitPins(peer, 400));
     }
 
+    /** The engine would look by itself after both timeouts together, which is beyond the patience. */
+    @Test
+    void whoJoinsAQuietClusterIsAMemberAsSoonAsItHasThePins() {
+        cluster.set("election.timeout", "2m");
+        pin(cluster.start("a"), 1);
+
+        TestPeer joined = cluster.start("b");
+
+        assertThat(joined.consensus().peers()).hasSize(2);
+        assertThat(joined.pins().contains(cid(1))).isTrue();
+    }
+
     @Test
     void theLastMemberCannotBeRemovedAndUnknownOnesNeedNot() {
         TestPeer alone = cluster.start("a");
