@@ -37,6 +37,11 @@ final class SenderClocks {
     /** So many metrics, or times between pings, are needed until they say more than a guess. */
     private static final int ENOUGH = 3;
 
+    /** Who joins, or stood still, gets at once what others still have to pass on, from up to so long ago. */
+    private static final long LONGEST_WAY = Duration.ofMinutes(1).toNanos();
+
+    private static final long AT_ONCE = Duration.ofSeconds(1).toNanos();
+
     private static final long SHORTEST_GUESS = Duration.ofSeconds(30).toNanos();
     private static final long LONGEST = Duration.ofDays(365).toNanos();
 
@@ -55,6 +60,9 @@ final class SenderClocks {
         private final ArrayDeque<Long> differences = new ArrayDeque<>(SAMPLES);
         /** Times between its last pings, on its own clock. */
         private final ArrayDeque<Long> gaps = new ArrayDeque<>(SAMPLES);
+
+        /** When the last of the differences began to come, on our clock. */
+        private long lastHeard;
 
         private long lastPing;
         private long difference;
@@ -76,7 +84,7 @@ final class SenderClocks {
         long lifetime;
         if (sent.receivedUnixNanos() != 0) {
             lifetime = minus(sent.expireUnixNanos(), sent.receivedUnixNanos());
-            add(sender.differences, minus(sent.receivedUnixNanos(), receivedNanos));
+            heard(sender, minus(sent.receivedUnixNanos(), receivedNanos), receivedNanos);
             sender.difference = sender.differences.stream().max(Long::compare).orElse(0L);
             // a single one may have been long on its way, but none comes before it is sent
             sender.sure = sender.difference > 0 || sender.differences.size() >= ENOUGH;
@@ -97,6 +105,17 @@ final class SenderClocks {
                 sent.weight(),
                 sent.partitionable(),
                 receivedNanos);
+    }
+
+    /** Metrics that come together may all have been held up together: they count as one. */
+    private static void heard(Sender sender, long difference, long receivedNanos) {
+        boolean together = !sender.differences.isEmpty() && receivedNanos - sender.lastHeard < AT_ONCE;
+        if (together && difference > -LONGEST_WAY) {
+            sender.differences.addLast(Math.max(sender.differences.removeLast(), difference));
+        } else {
+            add(sender.differences, difference);
+            sender.lastHeard = receivedNanos;
+        }
     }
 
     private void lookAtPing(Sender sender, long expire, long left) {

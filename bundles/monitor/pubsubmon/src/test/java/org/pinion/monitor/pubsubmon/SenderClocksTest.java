@@ -84,6 +84,26 @@ class SenderClocksTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void metricsThatWereHeldUpTogetherMakeNoClockWrong(int heldUpAt) {
+        for (int second = 0; second < 120; second += 15) {
+            for (int metric = 0; metric < 6; metric++) {
+                arrive("metric" + metric, second, second == heldUpAt ? -9 : 0, 30, true);
+                assertThat(clocks.apart()).isEmpty();
+            }
+        }
+    }
+
+    /** Else pins would expire too soon at a peer whose own clock is ahead. */
+    @Test
+    void clockThatIsFarBehindIsKnownFromTheFirstMetrics() {
+        for (int metric = 0; metric < 3; metric++) {
+            arrive("metric" + metric, 0, -3600, 30, true);
+        }
+        assertThat(clocks.apart()).containsEntry(PEER, Duration.ofHours(-1));
+    }
+
     @Test
     void absurdTimesDoNotOverflow() {
         for (long odd : new long[] {Long.MIN_VALUE, -1, 0, 1, Long.MAX_VALUE}) {
