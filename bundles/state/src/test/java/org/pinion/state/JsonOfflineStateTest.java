@@ -150,6 +150,22 @@ class JsonOfflineStateTest {
                 .isEqualTo(count);
     }
 
+    /** The second line of one pin follows at once, that of another comes with a later write. */
+    @Test
+    void ofLinesWithOneCidTheLastCountsAndNothingOfTheOthersStays() throws Exception {
+        int count = 17_000;
+        List<String> lines = new ArrayList<>(List.of(line(0, "\"name\":\"old\""), line(1, "\"name\":\"old\"")));
+        IntStream.range(1, count).forEach(i -> lines.add(line(i, "\"name\":\"new\"")));
+        lines.add(line(0, "\"name\":\"new\""));
+
+        imports(String.join("\n", lines));
+
+        assertThat(export().lines()).hasSize(count).allMatch(line -> line.contains("\"name\":\"new\""));
+        assertThat(new PinsCheck().check(store, false))
+                .as("the number of pins and the indexes")
+                .isEmpty();
+    }
+
     @Test
     void manyDifferentPinsComeOutInOrderEachAsIfAlone() throws Exception {
         String[] kinds = {
