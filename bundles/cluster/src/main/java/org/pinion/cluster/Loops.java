@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a ready peer tells the others again and again, and whether it is still a
+ * What a ready peer tells the others again and again, and whether a peer is still a
  * member. Fields belong to the lane.
  */
 final class Loops {
@@ -124,6 +124,8 @@ final class Loops {
             if (started) {
                 lookAtSources();
                 followSettings();
+            } else if (!watchInterval().equals(plannedWatch)) {
+                planWatch(); // who was removed while it was away never gets ready
             }
         });
     }

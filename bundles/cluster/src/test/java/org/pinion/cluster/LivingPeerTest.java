@@ -321,6 +321,18 @@ class LivingPeerTest {
     }
 
     @Test
+    void peerThatWasRemovedEndsAlsoWhenItNeverGetsReady() {
+        loops.partsChanged();
+        fakes.executors.advance(Duration.ofSeconds(15));
+        assertThat(shutdowns).isEmpty();
+
+        fakes.consensus.peers.clear();
+        fakes.consensus.peers.add(peer(2));
+        fakes.executors.advance(Duration.ofSeconds(5));
+        assertThat(shutdowns).containsExactly("now");
+    }
+
+    @Test
     void pinsOfADeadPeerAreAllocatedAnew() {
         fakes.settings(Fakes.settings(false, false));
         fakes.monitor.give("freespace", SELF, 1);
