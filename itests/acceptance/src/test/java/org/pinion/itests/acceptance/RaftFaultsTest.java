@@ -126,6 +126,35 @@ class RaftFaultsTest {
         }
     }
 
+    /** The flag was left in the command line of their services, and one is up before the peer that it names. */
+    @Test
+    @EnabledIfSystemProperty(
+            named = "pinion.long",
+            matches = "true",
+            disabledReason = "takes half a minute: ./pinion test --long")
+    void membersThatAllStartAgainWithBootstrapAreTheClusterThatTheyWere() throws Exception {
+        try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
+            TestPeer first = peers.all().get(0);
+            TestPeer early = peers.besides(first);
+            assertThat(status(early, RaftPeers.cid("before"))).isEqualTo(200);
+            peers.all().forEach(TestPeer::kill);
+
+            early.startWithoutWaiting("--bootstrap", first.clusterAddress());
+            Await.until(
+                    "it says what it waits for",
+                    RaftPeers.LIMIT,
+                    () -> early.log().contains("tells whether it is still a member") ? "" : "it does not",
+                    early::log);
+            for (TestPeer peer : List.of(first, peers.besides(first, early))) {
+                peer.startWithoutWaiting("--bootstrap", first.clusterAddress());
+            }
+
+            peers.all().forEach(peer -> RaftPeers.awaitReady(peer, RaftPeers.LIMIT));
+            assertThat(status(early, RaftPeers.cid("after"))).isEqualTo(200);
+            assertThat(RaftPeers.pins(early)).containsOnly(RaftPeers.cid("before"), RaftPeers.cid("after"));
+        }
+    }
+
     private static void refuses(TestPeer peer, String text) throws Exception {
         Rest.Answer refused = peer.post("/pins/" + RaftPeers.cid(text));
         assertThat(refused.status()).isEqualTo(503);

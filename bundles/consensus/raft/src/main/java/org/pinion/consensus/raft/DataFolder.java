@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -66,14 +67,9 @@ final class DataFolder {
 
     /** Finds what was there, or begins anew with {@code founders}. */
     Start open(Storage storage, List<PeerId> founders, PinFile.Listener listener) throws IOException {
-        byte[] name = storage.row(NAME_ROW);
-        Path file = folder.resolve(FOUNDERS_FILE);
-        if (name != null && Files.exists(file)) {
-            List<String> lines = Files.readAllLines(file);
-            if (!lines.isEmpty() && lines.get(0).equals(new String(name, StandardCharsets.US_ASCII))) {
-                return new Start(
-                        false, lines.stream().skip(1).map(PeerId::parse).toList());
-            }
+        Start known = known(storage);
+        if (known != null) {
+            return known;
         }
         if (Files.exists(folder.resolve(REFERENCE_FILE))) {
             throw new ClusterException(
@@ -92,6 +88,29 @@ final class DataFolder {
             delete(folder);
         }
         return begin(storage, founders);
+    }
+
+    /** Null unless there is a log that belongs to these pins. */
+    private @Nullable Start known(Storage storage) throws IOException {
+        byte[] name = storage.row(NAME_ROW);
+        Path file = folder.resolve(FOUNDERS_FILE);
+        if (name == null || !Files.exists(file)) {
+            return null;
+        }
+        List<String> lines = Files.readAllLines(file);
+        return !lines.isEmpty() && lines.get(0).equals(new String(name, StandardCharsets.US_ASCII))
+                ? new Start(false, lines.stream().skip(1).map(PeerId::parse).toList())
+                : null;
+    }
+
+    /** The last members that were agreed on, while no engine runs; empty if there is no log, or none that can be read. */
+    List<PeerId> members(Storage storage) {
+        try {
+            return known(storage) == null ? List.of() : Engine.membersIn(folder);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("no members can be read in {}: {}", folder, e.toString());
+            return List.of();
+        }
     }
 
     /** Puts away all that was agreed, with the pins as they are, and waits to be added to a cluster. */

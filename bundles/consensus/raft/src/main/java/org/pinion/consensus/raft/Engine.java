@@ -15,6 +15,7 @@ package org.pinion.consensus.raft;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -129,6 +131,14 @@ final class Engine implements AutoCloseable {
         } finally {
             thread.setContextClassLoader(before);
         }
+    }
+
+    /** The members that an engine which does not run noted last in its folder. */
+    static List<PeerId> membersIn(Path folder) throws IOException {
+        Path noted = folder.resolve(GROUP.getUuid().toString()).resolve("current/raft-meta.conf");
+        return LogEntryProto.parseFrom(Files.readAllBytes(noted)).getConfigurationEntry().getPeersList().stream()
+                .map(member -> PeerId.parse(member.getId().toStringUtf8()))
+                .toList();
     }
 
     private static RaftPeerId id(PeerId peer) {
@@ -293,12 +303,18 @@ final class Engine implements AutoCloseable {
         while (cause instanceof java.util.concurrent.CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }
+        if (cause instanceof ReconfigurationInProgressException) {
+            return new ClusterException(
+                    ErrorCode.UNAVAILABLE, "another peer is being added or removed; try again after that", cause);
+        }
+        if (cause instanceof ReconfigurationTimeoutException) {
+            return new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the new peer stopped answering before it had the pins", cause);
+        }
         boolean later = cause instanceof NotLeaderException
                 || cause instanceof LeaderNotReadyException
                 || cause instanceof LeaderSteppingDownException
-                || cause instanceof ServerNotReadyException
-                || cause instanceof ReconfigurationInProgressException
-                || cause instanceof ReconfigurationTimeoutException;
+                || cause instanceof ServerNotReadyException;
         return new ClusterException(
                 later ? ErrorCode.UNAVAILABLE : ErrorCode.INTERNAL, "raft: " + cause.getMessage(), cause);
     }

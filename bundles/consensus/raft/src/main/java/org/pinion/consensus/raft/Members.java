@@ -194,7 +194,16 @@ final class Members {
     private CompletableFuture<Void> addNew(List<PeerId> members, PeerId peer) {
         TreeSet<PeerId> more = new TreeSet<>(members);
         more.add(peer);
-        return free(() -> engine.takeSnapshot(settings.networkTimeout())).thenCompose(taken -> setMembers(more));
+        // the engine would keep all other changes of the members waiting for a peer that is not there
+        return ask(peer)
+                .exceptionally(silent -> {
+                    throw new ClusterException(
+                            ErrorCode.UNAVAILABLE,
+                            "only a peer that runs under raft and can be reached is added: "
+                                    + ClusterException.of(silent).getMessage());
+                })
+                .thenCompose(there -> free(() -> engine.takeSnapshot(settings.networkTimeout())))
+                .thenCompose(taken -> setMembers(more));
     }
 
     private CompletableFuture<Void> setMembers(Collection<PeerId> members) {
@@ -278,27 +287,28 @@ final class Members {
         return standing.problems();
     }
 
-    /** A removed member hears nothing any more, not even that: it asks the others. */
     private void watch() {
-        if (!engine.isAlive()) {
-            return; // a new one is started, or this peer stops
+        if (engine.isAlive()) {
+            PeerView view = engine.view();
+            transport.keep(without(view.members(), self));
+            standing.look(view, engine.agreed());
         }
-        PeerView view = engine.view();
-        look(view.members(), view.membersSince());
-        transport.keep(without(view.members(), self));
-        standing.look(view, engine.agreed());
-        if (membersWithoutUs == null
-                && view.leader().isEmpty()
-                && view.members().contains(self)) {
-            for (PeerId other : without(view.members(), self)) {
-                ask(other).thenAccept(theirs -> {
-                    if (theirs.membersSince() > view.membersSince()) {
-                        look(theirs.members(), theirs.membersSince());
-                    }
-                });
-            }
+        if (isMember() && !isRemoved() && (!engine.isAlive() || engine.leader() == null)) {
+            askWhetherRemoved();
         }
         lane.schedule(WATCH, this::watch);
+    }
+
+    /** A removed member hears nothing any more, not even that; its engine just ends when it asks the leader for a vote. */
+    private void askWhetherRemoved() {
+        long since = engine.membersSince();
+        for (PeerId other : without(engine.members(), self)) {
+            ask(other).thenAccept(theirs -> {
+                if (theirs.membersSince() > since) {
+                    look(theirs.members(), theirs.membersSince());
+                }
+            });
+        }
     }
 
     private void removed(List<PeerId> others) {

@@ -14,11 +14,8 @@
 package org.pinion.consensus.raft;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +38,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
@@ -92,7 +90,6 @@ import org.slf4j.LoggerFactory;
         properties = "OSGI-INF/defaults.properties")
 public final class RaftConsensus implements Consensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
-    private static final String JOINED_ROW = "joined";
     private static final Duration LOOK = Duration.ofSeconds(5);
     private static final Duration LEAVING = Duration.ofSeconds(10);
 
@@ -102,6 +99,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     private final Executors executors;
     private final Settings settings;
     private final Path folder;
+    private final Bootstrap bootstrap;
     private final Lane lane;
     private final Parts parts;
     private final Part<Datastore> datastore;
@@ -144,6 +142,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         this.executors = executors;
         this.settings = settings;
         folder = settings.dataFolder().isEmpty() ? peerFolder.resolve("raft") : Path.of(settings.dataFolder());
+        bootstrap = new Bootstrap(host, self);
         lane = executors.lane("consensus.raft.component", 1024);
         parts = new Parts(context);
         datastore = parts.of(Datastore.class);
@@ -192,20 +191,26 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         }
         closeNode();
         if (now != null && config != null && !closed) {
-            start(now, !config.settings().bootstrap().isEmpty() && isFirstStart(now));
+            start(now, config.settings().bootstrap());
         }
     }
 
-    private void start(Storage now, boolean join) {
+    private void start(Storage now, List<Multiaddr> addresses) {
         try {
+            DataFolder data = new DataFolder(folder, settings.backupsRotate());
+            boolean arrives = !addresses.isEmpty() && !Bootstrap.isDone(now);
+            Arrival arrival = arrives ? bootstrap.arrival(addresses, data.members(now)) : Arrival.AS_MEMBER;
+            if (arrival == Arrival.UNKNOWN) {
+                return; // until the next look
+            }
             RaftNode started = new RaftNode(
                     new RaftNode.Means(self, new Transport(host, executors), executors, () -> listeners),
                     settings,
                     now,
-                    new DataFolder(folder, settings.backupsRotate()),
-                    join);
-            if (join) {
-                joined(now);
+                    data,
+                    arrival == Arrival.ANEW);
+            if (arrives) {
+                Bootstrap.done(now);
             }
             storage = now;
             node = started;
@@ -221,23 +226,6 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
             }
             refusal = reason;
         }
-    }
-
-    /** With {@code --bootstrap} a process joins once, however often this component starts. */
-    private static boolean isFirstStart(Storage now) {
-        return !Arrays.equals(now.row(JOINED_ROW), thisProcess());
-    }
-
-    private static void joined(Storage now) {
-        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-        Storage.row(batch, JOINED_ROW, thisProcess());
-        now.store().write(batch, Durability.SYNC);
-    }
-
-    private static byte[] thisProcess() {
-        ProcessHandle process = ProcessHandle.current();
-        Instant start = process.info().startInstant().orElse(Instant.EPOCH);
-        return (process.pid() + "@" + start).getBytes(StandardCharsets.US_ASCII);
     }
 
     @Override

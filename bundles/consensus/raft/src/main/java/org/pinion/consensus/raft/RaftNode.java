@@ -283,6 +283,6 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     /** What a caller hears while there is no node. */
     static ClusterException away() {
         return new ClusterException(
-                ErrorCode.UNAVAILABLE, "raft is not running: the datastore is away, or this peer stops");
+                ErrorCode.UNAVAILABLE, "raft is not running: this peer starts or stops, or the datastore is away");
     }
 }

@@ -74,9 +74,9 @@ final class Readiness {
         if (waited.compareTo(patience) > 0) {
             waited = Duration.ZERO;
             LOG.warn(
-                    "timed out waiting for leader: {}, still trying. More than half of the members are needed: {}",
+                    "timed out waiting for leader: {}, still trying until {}",
                     reason,
-                    engine.members());
+                    Standing.needed(engine.members()));
         }
         lane.schedule(PAUSE, this::look);
     }

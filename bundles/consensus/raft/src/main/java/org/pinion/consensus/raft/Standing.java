@@ -61,6 +61,13 @@ final class Standing {
         }
     }
 
+    /** What has to happen for a peer with these members to have a leader, as a clause. */
+    static String needed(List<?> members) {
+        return members.isEmpty()
+                ? "a cluster that has one adds this peer, see --bootstrap"
+                : "more than half of " + members + " run and reach each other";
+    }
+
     /** What lasts for longer than it should. */
     List<Problem> problems() {
         Instant now = clock.instant();
@@ -69,8 +76,7 @@ final class Standing {
         if (since != null && !now.isBefore(since.plus(ELECTION))) {
             problems.add(new Problem(
                     "no-leader",
-                    "raft has no leader: nothing can be pinned or unpinned until more than half of " + members
-                            + " run and reach each other",
+                    "raft has no leader: nothing can be pinned or unpinned until " + needed(members),
                     since));
         }
         Goal wanted = goal;

@@ -99,6 +99,27 @@ class RaftClusterTest {
         awaitPins(second, 3);
     }
 
+    @Test
+    void whoWasRemovedWhileItWasAwayFindsOutAndCleans() {
+        TestPeer first = cluster.start("a");
+        cluster.start("b");
+        TestPeer away = cluster.start("c");
+        pin(away, 1);
+        away.close();
+        TestCluster.join(first.consensus().removePeer(away.id()).toCompletableFuture());
+
+        TestPeer back = cluster.startWithoutWaiting("c");
+        Await.until(
+                "the removed peer knows",
+                PATIENCE,
+                () -> back.consensus().peers().contains(back.id()) ? "it is still a member" : "",
+                () -> "");
+        back.close();
+
+        assertThat(folder.resolve("c/raft")).doesNotExist();
+        assertThat(folder.resolve("c/raft.old.0/pins")).exists();
+    }
+
     /** Were it left to heartbeats, twice a second, these would not be done within the patience. */
     @Test
     void aFollowerHearsOfEachOfItsWritesWithoutWaitingForAHeartbeat() {
@@ -219,6 +240,34 @@ class RaftClusterTest {
         awaitPins(joined, 8);
         assertThat(joined.pins().contains(cid(8))).isFalse();
         assertThat(Files.size(folder.resolve("late/raft.old.0/pins"))).isPositive();
+    }
+
+    @Test
+    void aMemberThatJoinsAgainKeepsItsLogOnlyIfTheOthersAreNoMajority() {
+        TestPeer first = cluster.start("a");
+        TestPeer second = cluster.start("b");
+        pin(first, 1);
+        second.close();
+
+        pin(cluster.rejoin("b"), 2);
+        assertThat(folder.resolve("b/raft.old.0")).doesNotExist();
+
+        cluster.start("c").close();
+        TestPeer third = cluster.rejoin("c");
+        assertThat(folder.resolve("c/raft.old.0/pins")).exists();
+        awaitPins(third, 2);
+    }
+
+    @Test
+    void aPeerThatIsNotThereIsNotAddedAndNamed() {
+        cluster.set("wait.for.leader.timeout", "1s");
+        TestPeer alone = cluster.start("a");
+        PeerId nobody = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+
+        assertThatThrownBy(
+                        () -> TestCluster.join(alone.consensus().addPeer(nobody).toCompletableFuture()))
+                .hasMessageContainingAll("only a peer that runs under raft", "no answer from " + nobody);
+        assertThat(alone.consensus().peers()).containsExactly(alone.id());
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.consensus.PinsetListener;
@@ -59,15 +60,25 @@ final class TestCluster implements AutoCloseable {
         return start(name, true, List.of());
     }
 
+    /** A peer that was here before, and may never get ready. */
+    TestPeer startWithoutWaiting(String name) {
+        return launch(name, false, List.of());
+    }
+
     private TestPeer start(String name, boolean joins, List<PinsetListener> listeners) {
+        TestPeer peer = launch(name, joins, listeners);
+        join(peer.consensus().ready().toCompletableFuture());
+        return peer;
+    }
+
+    private TestPeer launch(String name, boolean joins, List<PinsetListener> listeners) {
         PrivateKey key = keys.computeIfAbsent(name, one -> PrivateKey.generate(KeyType.ED25519));
-        TestPeer peer = new TestPeer(key, folder.resolve(name), joins, settings, listeners);
-        running().forEach(peer::meet);
+        List<PeerId> joined = joins ? List.of(running().get(0).id()) : List.of();
+        TestPeer peer = new TestPeer(key, running(), folder.resolve(name), joined, settings, listeners);
         if (joins) {
             join(running.get(0).consensus().addPeer(peer.id()).toCompletableFuture());
         }
         running.add(peer);
-        join(peer.consensus().ready().toCompletableFuture());
         return peer;
     }
 

@@ -65,7 +65,14 @@ final class TestPeer implements AutoCloseable {
     private final AtomicInteger gaveWay = new AtomicInteger();
     private boolean closed;
 
-    TestPeer(PrivateKey key, Path folder, boolean joins, Map<String, Object> settings, List<PinsetListener> listeners) {
+    /** {@code joins} is what {@code --bootstrap} would say; it knows where the {@code others} are from its start on. */
+    TestPeer(
+            PrivateKey key,
+            List<TestPeer> others,
+            Path folder,
+            List<PeerId> joins,
+            Map<String, Object> settings,
+            List<PinsetListener> listeners) {
         this.folder = folder;
         Map<String, Object> all = new HashMap<>(QUICK);
         all.putAll(settings);
@@ -76,7 +83,11 @@ final class TestPeer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        others.forEach(this::meet);
         store = new RocksFactory().open(folder, Map.of());
+        WriteBatch asAnotherProcess = new WriteBatch();
+        Storage.row(asAnotherProcess, Bootstrap.JOINED_ROW, new byte[0]);
+        store.write(asAnotherProcess, Datastore.Durability.LATER);
         consensus = new RaftConsensus(
                 services.context(),
                 host,
@@ -113,7 +124,7 @@ final class TestPeer implements AutoCloseable {
         return gaveWay.get();
     }
 
-    private static ClusterSettings settings(boolean joins) {
+    private static ClusterSettings settings(List<PeerId> joins) {
         Duration second = Duration.ofSeconds(1);
         return new ClusterSettings(
                 "test",
@@ -137,11 +148,11 @@ final class TestPeer implements AutoCloseable {
                 false,
                 List.of(),
                 "peerstore",
-                joins ? List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1")) : List.of());
+                joins.stream().map(peer -> Multiaddr.parse("/p2p/" + peer)).toList());
     }
 
     /** Each learns where the other is. */
-    void meet(TestPeer other) {
+    private void meet(TestPeer other) {
         host.peerstore().addAddresses(other.id(), other.host.addresses(), Peerstore.PERMANENT);
         other.host.peerstore().addAddresses(id(), host.addresses(), Peerstore.PERMANENT);
     }
