@@ -35,6 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Runs the program against a server that answers what the test wants, and keeps what was asked and printed. */
 final class Bench implements AutoCloseable {
     static final Instant NOW = Instant.parse("2026-11-22T12:00:00Z");
+    private static final int TLS_HANDSHAKE = 0x16;
 
     final List<String> requests = new CopyOnWriteArrayList<>();
     final List<String> heads = new CopyOnWriteArrayList<>();
@@ -101,7 +102,11 @@ final class Bench implements AutoCloseable {
         try {
             while (true) {
                 try (Socket socket = server.accept()) {
-                    String head = read(socket.getInputStream(), "\r\n\r\n");
+                    int first = socket.getInputStream().read();
+                    if (first == TLS_HANDSHAKE || first < 0) {
+                        continue;
+                    }
+                    String head = (char) first + read(socket.getInputStream(), "\r\n\r\n");
                     if (head.contains("chunked")) {
                         read(socket.getInputStream(), "0\r\n\r\n");
                     }
