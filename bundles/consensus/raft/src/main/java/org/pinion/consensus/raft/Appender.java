@@ -124,6 +124,17 @@ final class Appender extends OpenLogAppender {
         }
     }
 
+    /**
+     * The engine takes a follower's word that it lacks what it once had only in an answer to entries, as others may be old. Here
+     * none is, and a founder that lost its log would stay empty until the next write.
+     */
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+        return requestFirstIndex < 0 && replyNextIndex <= getFollower().getMatchIndex()
+                ? replyNextIndex
+                : super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+    }
+
     private boolean areEntriesDue() {
         return super.hasAppendEntries() && pace.rest(follower, nanos.getAsLong()) == 0;
     }

@@ -171,6 +171,12 @@ final class Engine implements AutoCloseable {
         return leader == null || leader.toString().isEmpty() ? null : peer(leader);
     }
 
+    /** See {@link Admission#takeStranger}. */
+    @Nullable
+    PeerId takeStranger() {
+        return admission.takeStranger();
+    }
+
     /** Whether this peer leads. */
     boolean leads() {
         return division.getInfo().isLeaderReady();

@@ -84,13 +84,13 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
             case APPEND -> {
                 AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(content);
                 check(asking, request.getServerRequest());
-                admission.check(request);
+                admission.check(asking, request);
                 yield appends.append(request).thenApply(reply -> reply.toByteArray());
             }
             case SNAPSHOT -> {
                 InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(content);
                 check(asking, request.getServerRequest());
-                admission.check(request);
+                admission.check(asking, request);
                 yield done(server.installSnapshot(request));
             }
             case ELECTION -> {

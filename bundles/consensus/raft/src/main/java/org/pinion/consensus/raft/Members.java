@@ -202,6 +202,12 @@ final class Members {
                             "only a peer that runs under raft and can be reached is added: "
                                     + ClusterException.of(silent).getMessage());
                 })
+                .thenAccept(view -> {
+                    if (view.members().equals(List.of(peer))) {
+                        throw new ClusterException(
+                                ErrorCode.BAD_REQUEST, peer + " is a cluster by itself: start it with --bootstrap");
+                    }
+                })
                 .thenCompose(there -> free(() -> engine.takeSnapshot(settings.networkTimeout())))
                 .thenCompose(taken -> setMembers(more));
     }
@@ -292,6 +298,7 @@ final class Members {
             PeerView view = engine.view();
             transport.keep(without(view.members(), self));
             standing.look(view, engine.agreed());
+            standing.claimedBy(engine.takeStranger());
         }
         if (isMember() && !isRemoved() && (!engine.isAlive() || engine.leader() == null)) {
             askWhetherRemoved();

@@ -100,6 +100,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     private final Settings settings;
     private final Path folder;
     private final Bootstrap bootstrap;
+    private final FailedStarts failures;
     private final Lane lane;
     private final Parts parts;
     private final Part<Datastore> datastore;
@@ -113,9 +114,6 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     private volatile boolean leaves;
     /** What {@link #node} works with; in the lane. */
     private @Nullable Storage storage;
-
-    /** Why it did not start the last time; in the lane. */
-    private @Nullable String refusal;
 
     private volatile @Nullable RaftNode node;
 
@@ -143,6 +141,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         this.settings = settings;
         folder = settings.dataFolder().isEmpty() ? peerFolder.resolve("raft") : Path.of(settings.dataFolder());
         bootstrap = new Bootstrap(host, self);
+        failures = new FailedStarts(folder, executors.clock());
         lane = executors.lane("consensus.raft.component", 1024);
         parts = new Parts(context);
         datastore = parts.of(Datastore.class);
@@ -214,17 +213,13 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
             }
             storage = now;
             node = started;
-            refusal = null;
+            failures.started();
             started.ready().thenRun(() -> ready.complete(null));
         } catch (ClusterException e) {
             LOG.error("raft cannot start: {}", e.getMessage());
             ready.completeExceptionally(e);
         } catch (IOException | RuntimeException e) {
-            String reason = e.toString();
-            if (!reason.equals(refusal)) {
-                LOG.error("raft cannot start with {}, trying again: {}", folder, reason, e);
-            }
-            refusal = reason;
+            failures.failed(e);
         }
     }
 
@@ -291,7 +286,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     @Override
     public List<Problem> problems() {
         RaftNode running = node;
-        return running == null ? List.of() : running.members().problems();
+        return running == null ? failures.problems() : running.members().problems();
     }
 
     @Override

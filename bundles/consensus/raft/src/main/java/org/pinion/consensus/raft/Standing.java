@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.health.Problem;
 
 /** What is wrong with this peer's place in its cluster. Looked at every second by one thread; read by any. */
@@ -32,6 +33,7 @@ final class Standing {
     private volatile @Nullable Instant leaderless;
     private volatile Goal goal = new Goal(-1, Instant.EPOCH);
     private volatile long missing;
+    private volatile @Nullable Problem apart;
     private volatile List<String> members = List.of();
 
     /** An entry that was agreed on at that time, or before. */
@@ -61,6 +63,19 @@ final class Standing {
         }
     }
 
+    /** The leader of another cluster took this peer for a member since the last look; null = none did. */
+    void claimedBy(@Nullable PeerId stranger) {
+        if (stranger == null) {
+            apart = null;
+        } else if (apart == null) {
+            apart = new Problem(
+                    "raft-apart",
+                    "this peer is a cluster by itself, but a member of the one that " + stranger
+                            + " leads, too: they share no pins. Start it with --bootstrap, or remove it there",
+                    clock.instant());
+        }
+    }
+
     /** What has to happen for a peer with these members to have a leader, as a clause. */
     static String needed(List<?> members) {
         return members.isEmpty()
@@ -72,6 +87,10 @@ final class Standing {
     List<Problem> problems() {
         Instant now = clock.instant();
         List<Problem> problems = new ArrayList<>();
+        Problem claim = apart;
+        if (claim != null) {
+            problems.add(claim);
+        }
         Instant since = leaderless;
         if (since != null && !now.isBefore(since.plus(ELECTION))) {
             problems.add(new Problem(

@@ -15,35 +15,28 @@ package org.pinion.consensus.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.consensus.raft.TestPins.PATIENCE;
+import static org.pinion.consensus.raft.TestPins.awaitPins;
+import static org.pinion.consensus.raft.TestPins.cid;
+import static org.pinion.consensus.raft.TestPins.log;
+import static org.pinion.consensus.raft.TestPins.pin;
+import static org.pinion.consensus.raft.TestPins.pinOf;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
-import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 
 /** Several peers: who decides, who comes and goes, and what they know afterwards. */
 class RaftClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
-
     @TempDir
     Path folder;
 
@@ -227,38 +220,6 @@ class RaftClusterTest {
     }
 
     @Test
-    void whoJoinsTakesOverTheClustersPinsAndKeepsItsOldOnesAsABackup() throws IOException {
-        TestPeer late = cluster.start("late");
-        pin(late, 7);
-        pin(late, 8);
-        late.close();
-        TestPeer first = cluster.start("a");
-        IntStream.range(0, 8).forEach(i -> pin(first, i));
-
-        TestPeer joined = cluster.rejoin("late");
-
-        awaitPins(joined, 8);
-        assertThat(joined.pins().contains(cid(8))).isFalse();
-        assertThat(Files.size(folder.resolve("late/raft.old.0/pins"))).isPositive();
-    }
-
-    @Test
-    void aMemberThatJoinsAgainKeepsItsLogOnlyIfTheOthersAreNoMajority() {
-        TestPeer first = cluster.start("a");
-        TestPeer second = cluster.start("b");
-        pin(first, 1);
-        second.close();
-
-        pin(cluster.rejoin("b"), 2);
-        assertThat(folder.resolve("b/raft.old.0")).doesNotExist();
-
-        cluster.start("c").close();
-        TestPeer third = cluster.rejoin("c");
-        assertThat(folder.resolve("c/raft.old.0/pins")).exists();
-        awaitPins(third, 2);
-    }
-
-    @Test
     void aPeerThatIsNotThereIsNotAddedAndNamed() {
         cluster.set("wait.for.leader.timeout", "1s");
         TestPeer alone = cluster.start("a");
@@ -268,114 +229,5 @@ class RaftClusterTest {
                         () -> TestCluster.join(alone.consensus().addPeer(nobody).toCompletableFuture()))
                 .hasMessageContainingAll("only a peer that runs under raft", "no answer from " + nobody);
         assertThat(alone.consensus().peers()).containsExactly(alone.id());
-    }
-
-    @Test
-    void aMemberThatLostItsFolderIsAddedAgainAndCountsOnlyThen() throws IOException {
-        TestPeer first = cluster.start("a");
-        TestPeer second = cluster.start("b");
-        TestPeer lost = cluster.start("c");
-        pin(first, 1);
-        lost.close();
-        try (Stream<Path> files = Files.walk(folder.resolve("c"))) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> file.toFile().delete());
-        }
-        pin(first, 2);
-
-        TestPeer back = cluster.rejoin("c");
-
-        awaitPins(back, 2);
-        pin(back, 3);
-        assertThat(second.consensus().peers()).contains(back.id()).hasSize(3);
-        // with another one away it has to agree
-        second.close();
-        pin(first, 4);
-        awaitPins(back, 4);
-    }
-
-    @Test
-    void aBackupInThePlaceOfTheFolderIsTheBeginningOfACluster() throws IOException {
-        TestPeer first = cluster.start("a");
-        TestPeer removed = cluster.start("b");
-        pin(first, 1);
-        pin(first, 2);
-        TestCluster.join(first.consensus().removePeer(removed.id()).toCompletableFuture());
-        Await.until(
-                "the removed peer knows",
-                PATIENCE,
-                () -> removed.consensus().peers().contains(removed.id()) ? "it is still a member" : "",
-                () -> "");
-        removed.close();
-        first.close();
-        Files.move(folder.resolve("b/raft.old.0"), folder.resolve("b/raft"));
-
-        TestPeer alone = cluster.start("b");
-
-        assertThat(alone.pins().size()).isEqualTo(2);
-        pin(alone, 3);
-        assertThat(alone.consensus().peers()).containsExactly(alone.id());
-    }
-
-    @Test
-    void whatAPowerCutLeftAtTheEndOfTheLogIsCutOff() throws IOException {
-        TestPeer peer = cluster.start("a");
-        pin(peer, 1);
-        pin(peer, 2);
-        // as after a power cut: nothing tidies the log up, and a third entry has only its beginning on the disk
-        Path file = inProgress("a");
-        byte[] log = Files.readAllBytes(file);
-        peer.close();
-        int end = log.length;
-        while (log[end - 1] == 0) {
-            end--;
-        }
-        byte[] begun = {(byte) 0x90, 1, 'b', 'e', 'g', 'u', 'n'};
-        byte[] torn = Arrays.copyOf(log, Math.max(log.length, end + 1000));
-        System.arraycopy(begun, 0, torn, end, begun.length);
-        assertThat(TornTail.find(log)).isEqualTo(-1);
-        assertThat(TornTail.find(torn)).isEqualTo(end);
-        Files.write(inProgress("a"), torn);
-
-        TestPeer again = cluster.start("a");
-
-        assertThat(again.pins().size()).isEqualTo(2);
-        pin(again, 3);
-    }
-
-    private Path inProgress(String name) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(name + "/raft"))) {
-            return files.filter(file -> file.getFileName().toString().startsWith("log_inprogress"))
-                    .findFirst()
-                    .orElseThrow();
-        }
-    }
-
-    private static void pin(TestPeer peer, int number) {
-        TestCluster.join(log(peer, number));
-    }
-
-    private static CompletableFuture<Void> log(TestPeer peer, int number) {
-        return peer.consensus().logPin(pinOf(number)).toCompletableFuture();
-    }
-
-    private static Pin pinOf(int number) {
-        return Pin.of(
-                cid(number),
-                PinOptions.builder().name("n" + number).replication(-1, -1).build());
-    }
-
-    private static Cid cid(int number) {
-        return Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {(byte) number, (byte) (number >> 8)}));
-    }
-
-    private static void awaitPins(TestPeer peer, long count) {
-        Await.until(
-                count + " pins",
-                PATIENCE,
-                () -> peer.pins().size() == count
-                        ? ""
-                        : "there are " + peer.pins().size(),
-                () -> "");
     }
 }
