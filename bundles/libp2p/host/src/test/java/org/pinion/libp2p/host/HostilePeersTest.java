@@ -309,6 +309,23 @@ class HostilePeersTest {
     }
 
     @Test
+    void dataBehindAProtocolThatIsNotServedIsNobodysFault() throws Exception {
+        try (RawPeer peer = RawPeer.secured(host)) {
+            ByteArrayOutputStream data = new ByteArrayOutputStream();
+            data.writeBytes(Tokens.encode(Tokens.HEADER, "/served/before/1.0.0"));
+            data.writeBytes(new byte[] {2, 'h', 'i'});
+            peer.open(1, data.toByteArray());
+            RawPeer.Received next = peer.receive();
+            while (next.id() != 1 || next.flags() != RST) {
+                next = peer.receive();
+            }
+            assertThat(next.length()).isEqualTo(Stream.RESET_NEGOTIATION_FAILED);
+            assertThat(log.toString(StandardCharsets.UTF_8))
+                    .doesNotContain(peer.id().toString());
+        }
+    }
+
+    @Test
     void whatIsNotEncryptedWithTheRightKeyEndsTheConnection() throws Exception {
         try (RawPeer peer = RawPeer.secured(host)) {
             peer.raw(new byte[] {0, 40});

@@ -35,6 +35,7 @@ public final class StreamNegotiator {
     private final Connection connection;
     private final TokenReader tokens = new TokenReader();
     private final CompletableFuture<Stream> result = new CompletableFuture<>();
+    private int refused;
 
     private StreamNegotiator(RawStream raw, Connection connection) {
         this.raw = raw;
@@ -57,7 +58,7 @@ public final class StreamNegotiator {
     /** Serves proposals until one is accepted. Fails and resets the stream otherwise. */
     public static CompletableFuture<Stream> accept(RawStream raw, Connection connection, Predicate<String> served) {
         StreamNegotiator negotiator = new StreamNegotiator(raw, connection);
-        negotiator.readProposals(served, 0);
+        negotiator.readProposals(served);
         return negotiator.result;
     }
 
@@ -78,7 +79,10 @@ public final class StreamNegotiator {
                         read(next);
                     }
                 } catch (ProtocolException e) {
-                    fail(Reason.PROTOCOL_VIOLATION, e.getMessage() == null ? "broke multistream" : e.getMessage());
+                    // who knew a protocol as served, as before a restart, sends its data without waiting for the
+                    // refusal
+                    Reason reason = refused > 0 ? Reason.PROTOCOL_NOT_SUPPORTED : Reason.PROTOCOL_VIOLATION;
+                    fail(reason, e.getMessage() == null ? "broke multistream" : e.getMessage());
                 }
             }
         });
@@ -106,8 +110,7 @@ public final class StreamNegotiator {
         });
     }
 
-    private void readProposals(Predicate<String> served, int first) {
-        int[] refused = {first};
+    private void readProposals(Predicate<String> served) {
         read(in -> {
             // header and answer leave together when they were asked for together
             List<String> answers = new ArrayList<>(2);
@@ -123,7 +126,7 @@ public final class StreamNegotiator {
                     send(answers.toArray(String[]::new));
                     result.complete(NegotiatedStream.agreed(raw, connection, token, in));
                     return true;
-                } else if (++refused[0] > MAX_REFUSALS) {
+                } else if (++refused > MAX_REFUSALS) {
                     fail(Reason.PROTOCOL_NOT_SUPPORTED, "proposed more than " + MAX_REFUSALS + " unknown protocols");
                     return true;
                 } else {
