@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.itests.testkit.Await;
 
 /** Several peers: who decides, who comes and goes, and what they know afterwards. */
 class RaftClusterTest {
@@ -79,11 +78,7 @@ class RaftClusterTest {
         // asked at a follower
         TestCluster.join(second.consensus().removePeer(third.id()).toCompletableFuture());
         assertThat(first.consensus().peers()).hasSize(2);
-        Await.until(
-                "the removed peer knows",
-                PATIENCE,
-                () -> third.consensus().peers().contains(third.id()) ? "it is still a member" : "",
-                () -> "");
+        third.awaitRemoved();
         third.close();
 
         assertThat(folder.resolve("c/raft")).doesNotExist();
@@ -102,11 +97,7 @@ class RaftClusterTest {
         TestCluster.join(first.consensus().removePeer(away.id()).toCompletableFuture());
 
         TestPeer back = cluster.startWithoutWaiting("c");
-        Await.until(
-                "the removed peer knows",
-                PATIENCE,
-                () -> back.consensus().peers().contains(back.id()) ? "it is still a member" : "",
-                () -> "");
+        back.awaitRemoved();
         back.close();
 
         assertThat(folder.resolve("c/raft")).doesNotExist();

@@ -112,11 +112,7 @@ class RaftFolderTest {
         pin(first, 1);
         pin(first, 2);
         TestCluster.join(first.consensus().removePeer(removed.id()).toCompletableFuture());
-        Await.until(
-                "the removed peer knows",
-                PATIENCE,
-                () -> removed.consensus().peers().contains(removed.id()) ? "it is still a member" : "",
-                () -> "");
+        removed.awaitRemoved();
         removed.close();
         first.close();
         Files.move(folder.resolve("b/raft.old.0"), folder.resolve("b/raft"));

@@ -29,6 +29,7 @@ import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostSettings;
@@ -160,6 +161,15 @@ final class TestPeer implements AutoCloseable {
     /** What happens before each write to its datastore. */
     void beforeWrite(Runnable task) {
         beforeWrite = task;
+    }
+
+    /** Waits until it knows that it is no member any more. */
+    void awaitRemoved() {
+        Await.until(
+                "the removed peer knows",
+                TestPins.PATIENCE,
+                () -> consensus.peers().contains(id()) ? "it is still a member" : "",
+                () -> "");
     }
 
     PeerId id() {
