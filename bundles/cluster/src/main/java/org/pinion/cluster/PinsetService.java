@@ -37,7 +37,6 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
@@ -57,7 +56,7 @@ final class PinsetService implements Pinset {
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
-    private final Part<TrustPolicy> trust;
+    private final AllocationEligibility eligibility;
     private final Part<PinState> state;
     private final Part<Monitor> monitor;
     private final Part<Allocator> allocator;
@@ -72,7 +71,7 @@ final class PinsetService implements Pinset {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
-        trust = peer.part(TrustPolicy.class);
+        eligibility = new AllocationEligibility(peer);
         state = peer.part(PinState.class);
         monitor = peer.part(Monitor.class);
         allocator = peer.part(Allocator.class);
@@ -160,17 +159,7 @@ final class PinsetService implements Pinset {
     }
 
     Predicate<PeerId> allowed(ClusterSettings settings) {
-        return switch (settings.pinOnly()) {
-            case ALL -> peer -> true;
-            case TRUSTED -> {
-                TrustPolicy trust = this.trust.get();
-                yield trust::isTrusted;
-            }
-            case UNTRUSTED -> {
-                TrustPolicy trust = this.trust.get();
-                yield peer -> !trust.isTrusted(peer);
-            }
-        };
+        return eligibility.filter(settings);
     }
 
     @Override
