@@ -22,13 +22,24 @@ import org.pinion.spi.part.Part;
 /** Decides which peers may be allocated pins at all, before the allocator ranks them. Any thread. */
 final class AllocationEligibility {
     private final Part<TrustPolicy> trust;
+    private final ClusterBoundary boundary;
 
     AllocationEligibility(LocalPeer peer) {
         trust = peer.part(TrustPolicy.class);
+        boundary = new ClusterBoundary(peer);
     }
 
     /** The filter for one allocation. */
     Predicate<PeerId> filter(ClusterSettings settings) {
+        return members().and(byTrust(settings));
+    }
+
+    /** The filter for the peers that receive the blocks of a pin that goes everywhere. */
+    Predicate<PeerId> members() {
+        return boundary.members();
+    }
+
+    private Predicate<PeerId> byTrust(ClusterSettings settings) {
         return switch (settings.pinOnly()) {
             case ALL -> peer -> true;
             case TRUSTED -> {

@@ -56,6 +56,7 @@ final class Loops {
     private final OwnMetrics metrics;
     private final Measuring measuring;
     private final OwnNode node;
+    private final ClusterBoundary boundary;
     private boolean started;
     private Cancellable nextPing = () -> {};
     private Cancellable nextWatch = () -> {};
@@ -87,6 +88,7 @@ final class Loops {
         metrics = new OwnMetrics(peer);
         measuring = new Measuring(peer, metrics);
         node = new OwnNode(peer);
+        boundary = new ClusterBoundary(peer);
         lane = executors.lane("cluster.loops", MAX_QUEUED);
     }
 
@@ -175,6 +177,7 @@ final class Loops {
     private void publishPing() {
         String value = PingValue.of(peername(), node.now(), problems.forOthers())
                 .withReachability(problems.reachability())
+                .withProfile(profile())
                 .toJson();
         metrics.publish(
                 List.of(new Reading(PING, value, 0, false, true)),
@@ -244,6 +247,11 @@ final class Loops {
     private Duration pingInterval() {
         ClusterConfig config = this.config.now();
         return config == null ? FALLBACK : config.settings().monitorPingInterval();
+    }
+
+    private MemberProfile profile() {
+        ClusterConfig config = this.config.now();
+        return config == null ? MemberProfile.UNKNOWN : MemberProfile.of(boundary.own(), config.settings());
     }
 
     private String peername() {

@@ -39,6 +39,7 @@ import org.pinion.spi.health.Problem;
  * @param ipfsAddresses addresses of that node
  * @param problems what is wrong with it, by code; the reference does not read them
  * @param since when these began, by code, where it says so
+ * @param profile its cluster and role; the reference does not read it
  * @spec docs/protocols.md "Metrics over pubsub"
  */
 record PingValue(
@@ -47,7 +48,8 @@ record PingValue(
         List<Multiaddr> ipfsAddresses,
         SortedMap<String, String> problems,
         Map<String, Instant> since,
-        String reachability) {
+        String reachability,
+        MemberProfile profile) {
     /** The key under which problems stand, as it is written. */
     static final String PROBLEMS = "\"problems\"";
 
@@ -57,6 +59,11 @@ record PingValue(
     private static final String PROBLEM_TEXT = ": ";
 
     private static final String REACHABILITY = "reachability";
+    private static final String CLUSTER = "cluster";
+    private static final String CLUSTER_KEY = '"' + CLUSTER + "\":";
+    private static final String ROLE = "role";
+    private static final String REPINNING = "repinning";
+    private static final String ON = "on";
 
     /** A peer that said nothing. */
     static final PingValue UNKNOWN = new PingValue("", null, List.of(), new TreeMap<>(), Map.of(), "");
@@ -65,6 +72,17 @@ record PingValue(
         ipfsAddresses = List.copyOf(ipfsAddresses);
         problems = Collections.unmodifiableSortedMap(new TreeMap<>(problems));
         since = Map.copyOf(since);
+    }
+
+    /** The value of a peer that announces no profile. */
+    PingValue(
+            String peername,
+            @Nullable PeerId ipfsId,
+            List<Multiaddr> ipfsAddresses,
+            SortedMap<String, String> problems,
+            Map<String, Instant> since,
+            String reachability) {
+        this(peername, ipfsId, ipfsAddresses, problems, since, reachability, MemberProfile.UNKNOWN);
     }
 
     static PingValue of(String peername, IpfsId node, SortedMap<String, Problem> problems) {
@@ -79,7 +97,22 @@ record PingValue(
 
     /** The same of a peer that others reach like this. */
     PingValue withReachability(String now) {
-        return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, cut(now));
+        return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, cut(now), profile);
+    }
+
+    PingValue withProfile(MemberProfile now) {
+        return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, reachability, now);
+    }
+
+    /** Whether a value announces a cluster other than {@code cluster}. It does not parse: allocations call it. */
+    static boolean namesAnotherCluster(String json, String cluster) {
+        int at = json.indexOf(CLUSTER_KEY);
+        if (at < 0) {
+            return false;
+        }
+        StringBuilder expected = new StringBuilder(CLUSTER_KEY);
+        text(expected, cut(cluster));
+        return !json.startsWith(expected.toString(), at);
     }
 
     String toJson() {
@@ -105,6 +138,13 @@ record PingValue(
         }
         if (!reachability.isEmpty()) {
             text(comma(out).append('"').append(REACHABILITY).append("\":"), reachability);
+        }
+        if (!profile.cluster().isEmpty()) {
+            text(comma(out).append(CLUSTER_KEY), cut(profile.cluster()));
+            text(
+                    comma(out).append('"').append(ROLE).append("\":"),
+                    profile.role().text());
+            text(comma(out).append('"').append(REPINNING).append("\":"), profile.repins() ? ON : "off");
         }
         return out.append('}').toString();
     }
@@ -190,6 +230,9 @@ record PingValue(
             SortedMap<String, String> problems = new TreeMap<>();
             Map<String, Instant> since = new HashMap<>();
             String reachability = "";
+            String cluster = "";
+            MemberProfile.Role role = MemberProfile.Role.UNKNOWN;
+            boolean repins = false;
             expect('{');
             while (!accept('}')) {
                 String key = text();
@@ -202,13 +245,17 @@ record PingValue(
                     case "problems" -> values.forEach(value -> problem(value, problems));
                     case SINCE -> values.forEach(value -> began(value, since));
                     case REACHABILITY -> reachability = cut(values.get(0));
+                    case CLUSTER -> cluster = cut(values.get(0));
+                    case ROLE -> role = MemberProfile.Role.of(values.get(0));
+                    case REPINNING -> repins = values.get(0).equals(ON);
                     default -> {
                         // a later version may say more
                     }
                 }
                 accept(',');
             }
-            return new PingValue(name, id, addresses, problems, since, reachability);
+            return new PingValue(
+                    name, id, addresses, problems, since, reachability, new MemberProfile(cluster, role, repins));
         }
 
         private List<String> values() {

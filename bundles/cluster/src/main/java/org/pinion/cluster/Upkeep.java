@@ -15,18 +15,17 @@ package org.pinion.cluster;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.pinion.ipld.multiformats.PeerId;
+import java.util.function.Predicate;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -44,12 +43,12 @@ final class Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final Duration FALLBACK = Duration.ofMinutes(1);
     private static final int MAX_QUEUED = 64;
+    /** A peer that pings may still be unable to write, so any peer unpins what expired this many intervals ago. */
+    private static final int OVERDUE_INTERVALS = 3;
 
-    private final PeerId self;
     private final Executors executors;
     private final Part<ClusterConfig> config;
-    private final Part<Consensus> consensus;
-    private final Part<TrustPolicy> trust;
+    private final WorkSharing sharing;
     private final Part<PinIndexes> indexes;
     private final Part<PinTracker> tracker;
     private final PinsetService pinset;
@@ -66,11 +65,9 @@ final class Upkeep {
     private Duration plannedSync = Duration.ZERO;
 
     Upkeep(LocalPeer peer, PinsetService pinset) {
-        self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
-        consensus = peer.part(Consensus.class);
-        trust = peer.part(TrustPolicy.class);
+        sharing = new WorkSharing(peer);
         indexes = peer.part(PinIndexes.class);
         tracker = peer.part(PinTracker.class);
         this.pinset = pinset;
@@ -159,7 +156,7 @@ final class Upkeep {
         }
     }
 
-    /** Unpins the expired pins that this peer is closest to. */
+    /** Unpins the expired pins that this peer is responsible for, and those that the responsible peer has left. */
     void syncState() {
         PinIndexes indexes = this.indexes.now();
         if (indexes == null || this.config.get().settings().followerMode()) {
@@ -167,13 +164,13 @@ final class Upkeep {
         }
         Instant now = clocks.cautiousNow();
         try (Cursor<Pin> expired = indexes.expiredBefore(now)) {
-            List<PeerId> others = consensus.get().peers().stream()
-                    .filter(peer -> !peer.equals(self) && trust.get().isTrusted(peer))
-                    .toList();
+            Predicate<Cid> mine = sharing.mine(Set.of());
+            Instant overdue =
+                    now.minus(interval(ClusterSettings::stateSyncInterval).multipliedBy(OVERDUE_INTERVALS));
             for (Pin pin = expired.next(); pin != null && !stopped; pin = expired.next()) {
                 // shards and cluster DAGs go with their meta pin
                 boolean whole = pin.type() == PinType.DATA || pin.type() == PinType.META;
-                if (whole && pin.isExpired(now) && Distance.isClosest(pin.cid(), self, others)) {
+                if (whole && (pin.isExpired(overdue) || mine.test(pin.cid())) && isStillExpired(pin.cid(), now)) {
                     unpin(pin);
                 }
             }
@@ -182,6 +179,11 @@ final class Upkeep {
                     "expired pins are not looked for: {}",
                     ClusterException.of(e).getMessage());
         }
+    }
+
+    /** The pin may have been extended or removed since the cursor was opened. */
+    private boolean isStillExpired(Cid cid, Instant now) {
+        return pinset.get(cid).filter(pin -> pin.isExpired(now)).isPresent();
     }
 
     private void unpin(Pin pin) {

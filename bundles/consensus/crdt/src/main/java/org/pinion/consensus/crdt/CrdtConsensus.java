@@ -53,6 +53,7 @@ import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.History;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.consensus.Membership;
+import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
@@ -87,13 +88,15 @@ import org.slf4j.LoggerFactory;
             Membership.class,
             TrustPolicy.class,
             History.class,
+            NamedCluster.class,
             ProblemSource.class,
             FigureSource.class
         },
         configurationPid = "org.pinion.consensus.crdt",
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
-public final class CrdtConsensus implements Consensus, Membership, TrustPolicy, History, ProblemSource, FigureSource {
+public final class CrdtConsensus
+        implements Consensus, Membership, TrustPolicy, History, NamedCluster, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
     /** Code of the problem that changes of the pin set are missing. */
     private static final String BEHIND = "crdt-behind";
@@ -291,6 +294,16 @@ public final class CrdtConsensus implements Consensus, Membership, TrustPolicy, 
             present.latest(settings.peersetMetric()).stream().map(Metric::peer).forEach(peers::add);
         }
         return List.copyOf(peers);
+    }
+
+    @Override
+    public String name() {
+        return topic.name();
+    }
+
+    @Override
+    public Affiliation affiliation(PeerId other) {
+        return topic.affiliation(other);
     }
 
     @Override

@@ -15,6 +15,7 @@ package org.pinion.consensus.crdt;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.pinion.consensus.crdt.Complaints.Fault;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.MessageValidator.Verdict;
@@ -23,15 +24,20 @@ import org.pinion.libp2p.api.PubSubMessage;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Topic;
 import org.pinion.libp2p.api.TopicListener;
+import org.pinion.spi.consensus.NamedCluster;
 
 /** The topic on which trusted peers announce heads. */
-final class HeadsTopic implements AutoCloseable {
+final class HeadsTopic implements NamedCluster, AutoCloseable {
+    private final PubSub pubsub;
+    private final String clusterName;
     private final Topic topic;
     private final Complaints complaints;
     private volatile List<Registration> registrations = List.of();
 
     /** Joins it, so that messages of others are judged; none is heard before {@link #subscribe}. */
     HeadsTopic(PubSub pubsub, String clusterName, Trust trust, Complaints complaints) {
+        this.pubsub = pubsub;
+        this.clusterName = clusterName;
         this.complaints = complaints;
         topic = pubsub.join(
                 TopicName.of(clusterName),
@@ -40,6 +46,22 @@ final class HeadsTopic implements AutoCloseable {
 
     Topic topic() {
         return topic;
+    }
+
+    @Override
+    public String name() {
+        return clusterName;
+    }
+
+    @Override
+    public Affiliation affiliation(PeerId peer) {
+        Set<String> topics = pubsub.subscriptions(peer);
+        if (topics.contains(topic.name())) {
+            return Affiliation.SAME;
+        }
+        // the subscription to this topic may have arrived since the check above
+        boolean other = topics.stream().anyMatch(name -> TopicName.isOfACluster(name) && !name.equals(topic.name()));
+        return other ? Affiliation.OTHER : Affiliation.UNKNOWN;
     }
 
     /** Hands heads and newcomers to {@code peer}; once. In the lane. */

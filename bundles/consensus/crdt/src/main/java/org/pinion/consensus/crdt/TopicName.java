@@ -22,7 +22,17 @@ import org.pinion.ipld.multiformats.Multihash;
 final class TopicName {
     private static final byte[] MD5_PREFIX = {(byte) 0xd5, 0x01, 0x10};
 
+    /** The base58 text of every MD5 multihash has this length and this prefix. */
+    private static final int CHARS = 26;
+
+    private static final String PREFIX = "fzhn";
+
     private TopicName() {}
+
+    /** Whether a topic has the form that {@link #of} gives to the name of any cluster. */
+    static boolean isOfACluster(String topic) {
+        return topic.length() == CHARS && topic.startsWith(PREFIX);
+    }
 
     /** Base58 of the MD5 multihash of the cluster's name. */
     static String of(String clusterName) {

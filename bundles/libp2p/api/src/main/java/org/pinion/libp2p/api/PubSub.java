@@ -14,7 +14,9 @@
 package org.pinion.libp2p.api;
 
 import java.util.List;
+import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.PeerId;
 
 /** Publish-subscribe between peers. Any thread. */
 @ProviderType
@@ -32,6 +34,14 @@ public interface PubSub extends AutoCloseable {
     /** How the joined topics are doing; of one that was left nothing is known any more. */
     default List<TopicTraffic> traffic() {
         return List.of();
+    }
+
+    /**
+     * The topics to which a connected peer has subscribed, whether or not this host has joined them. The set is an
+     * unmodifiable view that may change while it is read; it is empty for other peers, and if subscriptions are not kept.
+     */
+    default Set<String> subscriptions(PeerId peer) {
+        return Set.of();
     }
 
     /**

@@ -16,6 +16,7 @@ package org.pinion.libp2p.gossipsub;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,7 @@ final class GossipSub implements PubSub {
 
     private final Map<String, GossipTopic> topics = new ConcurrentHashMap<>();
     private final Map<String, Set<PeerId>> subscribers = new ConcurrentHashMap<>();
+    private final Map<PeerId, Set<String>> subscriptions = new ConcurrentHashMap<>();
     private final AtomicInteger pendingPublish = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
     private @Nullable Registration registration;
@@ -199,6 +201,11 @@ final class GossipSub implements PubSub {
     @Override
     public List<TopicTraffic> traffic() {
         return topics.values().stream().map(GossipTopic::traffic).toList();
+    }
+
+    @Override
+    public Set<String> subscriptions(PeerId peer) {
+        return Collections.unmodifiableSet(subscriptions.getOrDefault(peer, Set.of()));
     }
 
     List<PeerId> subscribers(String topic) {
@@ -366,10 +373,15 @@ final class GossipSub implements PubSub {
                 subscribers
                         .computeIfAbsent(joined.topic(), t -> ConcurrentHashMap.newKeySet())
                         .add(joined.peer());
+                subscriptions
+                        .computeIfAbsent(joined.peer(), peer -> ConcurrentHashMap.newKeySet())
+                        .add(joined.topic());
                 Optional.ofNullable(topics.get(joined.topic())).ifPresent(t -> t.joined(joined.peer()));
             } else if (effect instanceof Effect.Left left) {
                 subscribers.computeIfPresent(
                         left.topic(), (t, peers) -> peers.remove(left.peer()) && peers.isEmpty() ? null : peers);
+                subscriptions.computeIfPresent(
+                        left.peer(), (peer, names) -> names.remove(left.topic()) && names.isEmpty() ? null : names);
                 Optional.ofNullable(topics.get(left.topic())).ifPresent(t -> t.left(left.peer()));
             } else if (effect instanceof Effect.Offence offence) {
                 links.offended(offence.peer(), offence.reason());
@@ -399,6 +411,7 @@ final class GossipSub implements PubSub {
             links.close();
             guard.update(Set.of());
             subscribers.clear();
+            subscriptions.clear();
         });
         lane.close();
     }
