@@ -25,14 +25,24 @@ import org.pinion.spi.flow.Cursor;
  */
 @ConsumerType
 public interface Datastore {
-    /** The value of a key, or null. */
+    /**
+     * The value of a key, or null.
+     *
+     * @throws CorruptDataException with the key, if the stored row is corrupt
+     */
     byte @Nullable [] get(Space space, byte[] key);
 
-    /** Whether the key has a value; cheaper than reading it. */
+    /**
+     * Whether the key has a value; cheaper than reading it, and no proof that the value is intact.
+     *
+     * @throws CorruptDataException with the key, if the store meets corrupt data on the way
+     */
     boolean contains(Space space, byte[] key);
 
     /**
-     * The rows of a range in order, as they were when the call was made, whatever is written meanwhile.
+     * The rows of a range in order, as they were when the call was made, whatever is written meanwhile. Unlike other
+     * cursors this one can be used after a {@link CorruptDataException}: it continues behind the corrupt rows, and
+     * may show newer rows from there on.
      *
      * @param from first key, included; empty = from the start
      * @param to end of the range, not included; null = to the end

@@ -13,8 +13,6 @@
  */
 package org.pinion.datastore.mvstore;
 
-import java.util.Arrays;
-import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore.TxCounter;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -23,28 +21,21 @@ import org.pinion.spi.flow.Cursor;
 /** One snapshot scan. What it shows stays in the file until it ends. */
 final class MvCursor implements Cursor<Row> {
     private final MvStore store;
-    private final org.h2.mvstore.Cursor<byte[], byte[]> rows;
-    private final byte @Nullable [] to;
+    private final SpaceScan rows;
     private final TxCounter usage;
-    private boolean ended;
 
     /** Takes the snapshot; the caller holds the store's use lock. */
-    MvCursor(MvStore store, MVMap<byte[], byte[]> map, TxCounter usage, byte[] from, byte @Nullable [] to) {
+    MvCursor(MvStore store, SpaceMap map, TxCounter usage, byte[] from, byte @Nullable [] to) {
         this.store = store;
         this.usage = usage;
-        this.to = to;
-        rows = map.cursor(from, null, false);
+        rows = new SpaceScan(map, from, to);
     }
 
     @Override
     public @Nullable Row next() {
-        return store.reading(() -> {
-            byte[] key = !ended && rows.hasNext() ? rows.next() : null;
-            if (key == null || to != null && Arrays.compareUnsigned(key, to) >= 0) {
-                ended = true;
-                return null;
-            }
-            return new Row(key.clone(), rows.getValue().clone());
+        return store.reading(null, () -> {
+            Row row = rows.next();
+            return row == null ? null : new Row(row.key().clone(), row.value().clone());
         });
     }
 

@@ -13,11 +13,14 @@
  */
 package org.pinion.datastore.mvstore;
 
+import java.io.EOFException;
 import java.nio.file.Path;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
+import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
 
 /** The cluster's view of what MVStore throws. */
 final class MvFailures {
@@ -34,6 +37,21 @@ final class MvFailures {
             }
         }
         return storage(what + " the datastore in " + file + " failed: " + text(failure), failure);
+    }
+
+    /** A failure to read {@code key}, or unknown keys if it is null. */
+    static ClusterException reading(Path file, byte @Nullable [] key, MVStoreException failure) {
+        return isCorruption(failure)
+                ? new CorruptDataException(
+                        "the datastore in " + file + " has corrupt data: " + text(failure), key, failure)
+                : of("reading", file, failure);
+    }
+
+    /** Whether stored bytes are wrong or gone. */
+    static boolean isCorruption(MVStoreException failure) {
+        return failure.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT
+                || failure.getErrorCode() == DataUtils.ERROR_CHUNK_NOT_FOUND
+                || failure.getCause() instanceof EOFException;
     }
 
     /** A failure to open the store in {@code file}. */

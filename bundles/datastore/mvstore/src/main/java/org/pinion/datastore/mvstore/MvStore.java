@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,10 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
-import org.h2.mvstore.type.ByteArrayDataType;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -68,7 +65,7 @@ final class MvStore implements OpenDatastore {
     private final Path path;
     private final SteadyFile file;
     private final MVStore engine;
-    private final Map<Space, MVMap<byte[], byte[]>> maps = new EnumMap<>(Space.class);
+    private final Map<Space, SpaceMap> maps = new EnumMap<>(Space.class);
     private final FreeSpace freeSpace;
     /** Held for reading by every use of a map, for writing while a batch is applied or committed. */
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
@@ -89,11 +86,8 @@ final class MvStore implements OpenDatastore {
         freeSpace = FreeSpace.of(Objects.requireNonNull(path.getParent()), () -> unsavedBytes);
         engine.setRetentionTime(RETENTION_MILLIS);
         engine.setVersionsToKeep(0);
-        MVMap.Builder<byte[], byte[]> map = new MVMap.Builder<byte[], byte[]>()
-                .keyType(ByteArrayDataType.INSTANCE)
-                .valueType(ByteArrayDataType.INSTANCE);
         for (Space space : Space.values()) {
-            maps.put(space, engine.openMap(space.name().toLowerCase(Locale.ROOT), map));
+            maps.put(space, new SpaceMap(engine, space));
         }
     }
 
@@ -149,7 +143,7 @@ final class MvStore implements OpenDatastore {
 
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
-        return reading(() -> {
+        return reading(key, () -> {
             byte[] value = map(space).get(key);
             return value == null ? null : value.clone();
         });
@@ -157,12 +151,12 @@ final class MvStore implements OpenDatastore {
 
     @Override
     public boolean contains(Space space, byte[] key) {
-        return Boolean.TRUE.equals(reading(() -> map(space).containsKey(key)));
+        return Boolean.TRUE.equals(reading(key, () -> map(space).get(key) != null));
     }
 
     @Override
     public Cursor<Row> scan(Space space, byte[] from, byte @Nullable [] to) {
-        Cursor<Row> opened = reading(() -> {
+        Cursor<Row> opened = reading(null, () -> {
             MvCursor cursor = new MvCursor(this, map(space), engine.registerVersionUsage(), from.clone(), to);
             cursors.add(cursor);
             return cursor;
@@ -170,14 +164,14 @@ final class MvStore implements OpenDatastore {
         return Objects.requireNonNull(opened);
     }
 
-    /** Runs a task on the maps; none of them changes meanwhile. */
-    <T> @Nullable T reading(Supplier<@Nullable T> task) {
+    /** Runs a task on the maps; none of them changes meanwhile. {@code key} is the one that it reads, if only one. */
+    <T> @Nullable T reading(byte @Nullable [] key, Supplier<@Nullable T> task) {
         use.readLock().lock();
         try {
             checkOpen();
             return task.get();
         } catch (MVStoreException e) {
-            throw MvFailures.of("reading", path, e);
+            throw MvFailures.reading(path, key, e);
         } finally {
             use.readLock().unlock();
         }
@@ -221,22 +215,12 @@ final class MvStore implements OpenDatastore {
     }
 
     private void apply(WriteBatch.Change change) {
-        MVMap<byte[], byte[]> map = map(change.space());
-        byte[] value = change.value();
         byte[] end = change.rangeEnd();
-        if (value != null) {
-            map.put(change.key(), value);
-        } else if (end == null) {
-            map.remove(change.key());
+        if (end == null) {
+            map(change.space()).set(change.key(), change.value());
         } else {
-            for (byte[] key = map.ceilingKey(change.key()); isBefore(key, end); key = map.higherKey(key)) {
-                map.remove(key);
-            }
+            map(change.space()).removeRange(change.key(), end);
         }
-    }
-
-    private static boolean isBefore(byte @Nullable [] key, byte[] end) {
-        return key != null && ByteArrayDataType.INSTANCE.compare(key, end) < 0;
     }
 
     @Override
@@ -296,9 +280,11 @@ final class MvStore implements OpenDatastore {
 
     @Override
     public long approximateBytes(Space space) {
-        Long bytes = reading(() -> {
-            long all = maps.values().stream().mapToLong(MVMap::sizeAsLong).sum();
-            long rows = map(space).sizeAsLong();
+        Long bytes = reading(null, () -> {
+            long all = maps.values().stream()
+                    .mapToLong(map -> map.rows().sizeAsLong())
+                    .sum();
+            long rows = map(space).rows().sizeAsLong();
             return rows == 0 ? 0 : Math.max(1, (long) (file.size() * ((double) rows / all)));
         });
         return bytes == null ? 0 : bytes;
@@ -366,7 +352,7 @@ final class MvStore implements OpenDatastore {
         return file.size() < before;
     }
 
-    private MVMap<byte[], byte[]> map(Space space) {
+    private SpaceMap map(Space space) {
         return Objects.requireNonNull(maps.get(space));
     }
 

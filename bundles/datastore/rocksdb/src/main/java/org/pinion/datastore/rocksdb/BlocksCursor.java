@@ -28,7 +28,8 @@ final class BlocksCursor implements Cursor<Row> {
     private final Cursor<Row> places;
     private @Nullable Row nextPlain;
     private @Nullable Row nextPlace;
-    private boolean begun;
+    private boolean plainEnded;
+    private boolean placesEnded;
     private boolean closed;
 
     /** The caller sees to it that no block is written meanwhile. */
@@ -42,22 +43,26 @@ final class BlocksCursor implements Cursor<Row> {
 
     @Override
     public @Nullable Row next() {
-        if (!begun) {
-            begun = true;
+        // Either cursor may report corruption here; the row that waits from the other one stays for the next call.
+        if (nextPlain == null && !plainEnded) {
             nextPlain = plain.next();
+            plainEnded = nextPlain == null;
+        }
+        if (nextPlace == null && !placesEnded) {
             nextPlace = places.next();
+            placesEnded = nextPlace == null;
         }
         Row row = nextPlain;
         Row place = nextPlace;
         if (place == null || (row != null && Arrays.compareUnsigned(row.key(), place.key()) < 0)) {
-            nextPlain = row == null ? null : plain.next();
+            nextPlain = null;
             return row;
         }
-        nextPlace = places.next();
+        nextPlace = null;
         try {
             return new Row(place.key(), files.read(Place.decode(place.value())));
         } catch (IOException e) {
-            throw RocksFailures.of("reading", store.folder(), e);
+            throw RocksFailures.reading(store.folder(), place.key(), e);
         }
     }
 

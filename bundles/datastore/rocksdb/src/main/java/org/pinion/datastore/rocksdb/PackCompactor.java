@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -33,6 +34,8 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the disk space of removed blocks back. Packs in which nothing is left go at once. The others are emptied when it is
@@ -40,6 +43,7 @@ import org.pinion.spi.flow.Cursor;
  * the disk, and its old pack goes when that row is: a crash leaves at most packs that no row names, for the next time.
  */
 final class PackCompactor {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
     private static final int MOST_STEPS = 64;
     private static final int MOVED_AT_ONCE = 4096;
 
@@ -63,6 +67,9 @@ final class PackCompactor {
         running.lock();
         try {
             run(writer);
+        } catch (CorruptDataException e) {
+            // Without the whole index no pack is known to be unused.
+            LOG.warn("packs are not compacted while their index is corrupt: {}", e.getMessage());
         } finally {
             running.unlock();
         }
@@ -80,6 +87,7 @@ final class PackCompactor {
         } finally {
             changing.unlock();
         }
+        Set<Long> damaged = new HashSet<>();
         for (int step = 0; !sizes.isEmpty() && !cancelled; step++) {
             Map<Long, Long> used = usedBytes();
             List<Long> empty = sizes.keySet().stream()
@@ -90,12 +98,13 @@ final class PackCompactor {
                 return;
             }
             sizes.keySet().retainAll(used.keySet());
+            sizes.keySet().removeAll(damaged);
             Set<Long> chosen = worthEmptying(
                     sizes, used, freeSpace.available(), freeSpace.look().free());
             if (chosen.isEmpty()) {
                 return;
             }
-            empty(chosen);
+            empty(chosen, damaged);
         }
     }
 
@@ -133,7 +142,8 @@ final class PackCompactor {
         return chosen;
     }
 
-    private void empty(Set<Long> packs) throws IOException {
+    /** A block whose bytes are cut off keeps its place, and its pack is added to {@code damaged}. */
+    private void empty(Set<Long> packs, Set<Long> damaged) throws IOException {
         try (Cursor<Row> places = PackRows.places(rows)
                 .filter(row -> packs.contains(Place.decode(row.value()).pack()))) {
             Row row = places.next();
@@ -143,8 +153,12 @@ final class PackCompactor {
                 try {
                     for (; row != null && !target.isFull() && moves.size() < MOVED_AT_ONCE; row = places.next()) {
                         Place from = Place.decode(row.value());
-                        // damage stays as it is, to be told to who reads the block
-                        moves.add(new Move(row, target.append(files.readUnchecked(from), from.checksum())));
+                        try {
+                            // damage stays as it is, to be told to who reads the block
+                            moves.add(new Move(row, target.append(files.readUnchecked(from), from.checksum())));
+                        } catch (PackFiles.DamagedPackException e) {
+                            damaged.add(from.pack());
+                        }
                     }
                 } finally {
                     target.seal();

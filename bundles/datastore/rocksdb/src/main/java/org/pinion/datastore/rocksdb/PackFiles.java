@@ -14,6 +14,7 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.EOFException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
@@ -99,7 +100,7 @@ final class PackFiles {
     byte[] read(Place place) throws IOException {
         byte[] block = readUnchecked(place);
         if (Place.checksumOf(block) != place.checksum()) {
-            throw new IOException(damaged(place, "do not match their checksum"));
+            throw damaged(place, "do not match their checksum");
         }
         return block;
     }
@@ -111,13 +112,24 @@ final class PackFiles {
             file.readFully(block);
             return block;
         } catch (EOFException cut) {
-            throw new IOException(damaged(place, "are past its end"), cut);
+            throw damaged(place, "are past its end");
+        } catch (FileNotFoundException unopened) {
+            throw Files.notExists(path(place.pack())) ? damaged(place, "are gone with the file") : unopened;
         }
     }
 
-    private String damaged(Place place, String how) {
-        return path(place.pack()) + " is damaged, " + place.length() + " bytes at " + place.offset() + " " + how
-                + "; put back a copy of it, or unpin what has them, run ipfs gc and pin it again";
+    private DamagedPackException damaged(Place place, String how) {
+        return new DamagedPackException(
+                path(place.pack()) + " is damaged, " + place.length() + " bytes at " + place.offset() + " " + how);
+    }
+
+    /** A pack does not have the bytes that were written to it. */
+    static final class DamagedPackException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedPackException(String message) {
+            super(message);
+        }
     }
 
     /** No pack is removed until {@link #endScan}: a scan sees rows that are gone meanwhile. */

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
@@ -56,6 +57,17 @@ final class PackRows {
         return rows.scan(Space.META, PLACES, PLACES_END);
     }
 
+    /** The next row that can be read, or null at the end. */
+    static @Nullable Row nextReadable(Cursor<Row> rows) {
+        while (true) {
+            try {
+                return rows.next();
+            } catch (CorruptDataException e) {
+                // The reader of a block gets this exception, too.
+            }
+        }
+    }
+
     /** Those of a range of blocks; {@code to} is not included, null = to the end. */
     static Cursor<Row> places(Datastore rows, byte[] from, byte @Nullable [] to) {
         return rows.scan(Space.META, place(from), to == null ? PLACES_END : place(to));
@@ -71,7 +83,7 @@ final class PackRows {
     static Set<Long> unsynced(Datastore rows) {
         Set<Long> packs = new HashSet<>();
         try (Cursor<Row> all = rows.scan(Space.META, UNSYNCED, UNSYNCED_END)) {
-            for (Row row = all.next(); row != null; row = all.next()) {
+            for (Row row = nextReadable(all); row != null; row = nextReadable(all)) {
                 packs.add(ByteBuffer.wrap(row.key()).getLong(UNSYNCED.length));
             }
         }

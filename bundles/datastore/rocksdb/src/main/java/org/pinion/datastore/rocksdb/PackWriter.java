@@ -64,7 +64,7 @@ final class PackWriter {
         files.remove(unsynced);
         WriteBatch batch = new WriteBatch();
         try (Cursor<Row> places = PackRows.places(rows)) {
-            for (Row row = places.next(); row != null; row = places.next()) {
+            for (Row row = PackRows.nextReadable(places); row != null; row = PackRows.nextReadable(places)) {
                 if (unsynced.contains(Place.decode(row.value()).pack())) {
                     batch.delete(Space.META, row.key());
                 }

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
@@ -93,7 +94,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
                 // a compaction may have moved it
                 Place now = placeOf(key);
                 if (place.equals(now)) {
-                    throw RocksFailures.of("reading", rows.folder(), e);
+                    throw RocksFailures.reading(rows.folder(), key, e);
                 }
                 place = now;
             }
@@ -102,8 +103,25 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
     }
 
     private @Nullable Place placeOf(byte[] key) {
-        byte[] place = rows.get(Space.META, PackRows.place(key));
-        return place == null ? null : Place.decode(place);
+        try {
+            byte[] place = rows.get(Space.META, PackRows.place(key));
+            return place == null ? null : Place.decode(place);
+        } catch (CorruptDataException e) {
+            throw new CorruptDataException(String.valueOf(e.getMessage()), key, e);
+        }
+    }
+
+    /** A corrupt row counts as present, so that a write replaces it. */
+    private boolean mayHave(Space space, byte[] key) {
+        try {
+            return rows.contains(space, key);
+        } catch (CorruptDataException e) {
+            return true;
+        }
+    }
+
+    private boolean mayHavePlace(byte[] key) {
+        return mayHave(Space.META, PackRows.place(key));
     }
 
     @Override
@@ -160,7 +178,8 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
                 && batch.changes().stream()
                         .allMatch(change -> change.space() == Space.BLOCKS
                                 && change.value() != null
-                                && !contains(Space.BLOCKS, change.key()));
+                                && !mayHavePlace(change.key())
+                                && !mayHave(Space.BLOCKS, change.key()));
     }
 
     /** Blocks that the batch removes or writes anew lose their places with it. */
@@ -180,7 +199,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
             }
             if (change.space() == Space.BLOCKS && end != null) {
                 all.deleteRange(Space.META, PackRows.place(key), PackRows.place(end));
-            } else if (change.space() == Space.BLOCKS && placeOf(key) != null) {
+            } else if (change.space() == Space.BLOCKS && mayHavePlace(key)) {
                 all.delete(Space.META, PackRows.place(key));
                 removes = true;
             }

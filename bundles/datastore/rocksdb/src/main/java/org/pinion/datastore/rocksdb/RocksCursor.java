@@ -14,9 +14,12 @@
 package org.pinion.datastore.rocksdb;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.flow.Cursor;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.ColumnFamilyHandle;
@@ -25,6 +28,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 
 /**
  * One snapshot scan. Its native iterator must not outlive the database, so every step holds the store's use lock, and
@@ -37,18 +41,31 @@ final class RocksCursor implements Cursor<Row> {
     private static final long WIDE_READAHEAD_BYTES = 1L << 20;
 
     private final RocksStore store;
-    private final RocksIterator iterator;
+    private final ReadOptions read = new ReadOptions();
+    private RocksIterator iterator;
     private final Deque<AbstractNativeReference> options = new ArrayDeque<>();
-    private final byte[] from;
+    private final RocksDB db;
+    private final ColumnFamilyHandle family;
+    /** Lets further iterators see the same rows, to find the key of a corrupt blob; null in a family without blobs. */
+    private final @Nullable Snapshot snapshot;
+    /** Where the iterator seeks to next, or the key that it returned last. */
+    private byte[] position;
+
     private boolean positioned;
     private boolean ended;
     private boolean released;
 
     /** Opens the iterator; the caller holds the store's use lock. */
-    RocksCursor(RocksStore store, RocksDB db, ColumnFamilyHandle family, byte[] from, byte @Nullable [] to) {
+    RocksCursor(
+            RocksStore store, RocksDB db, ColumnFamilyHandle family, boolean blobs, byte[] from, byte @Nullable [] to) {
         this.store = store;
-        this.from = from;
-        ReadOptions read = new ReadOptions();
+        this.db = db;
+        this.family = family;
+        position = from;
+        snapshot = blobs ? db.getSnapshot() : null;
+        if (snapshot != null) {
+            read.setSnapshot(snapshot);
+        }
         options.push(read);
         if (to != null) {
             Slice end = new Slice(to);
@@ -85,22 +102,87 @@ final class RocksCursor implements Cursor<Row> {
                 // the native iterator would take the whole process down
                 return null;
             }
-            if (positioned) {
-                iterator.next();
-            } else {
-                iterator.seek(from);
-                positioned = true;
-            }
-            if (iterator.isValid()) {
-                return new Row(iterator.key(), iterator.value());
-            }
-            ended = true;
-            iterator.status();
-            return null;
+            return advance();
         } catch (RocksDBException e) {
-            throw RocksFailures.of("reading", store.folder(), e);
+            ended = true;
+            throw RocksFailures.isCorruption(e) ? skipCorrupt(e) : RocksFailures.of("reading", store.folder(), e);
         } finally {
             store.leave();
+        }
+    }
+
+    private @Nullable Row advance() throws RocksDBException {
+        if (positioned) {
+            iterator.next();
+        } else {
+            iterator.seek(position);
+        }
+        if (iterator.isValid()) {
+            byte[] key = iterator.key();
+            position = key.clone();
+            positioned = true;
+            return new Row(key, iterator.value());
+        }
+        iterator.status();
+        ended = true;
+        return null;
+    }
+
+    /** The engine does not say which keys are corrupt, so seeks find out where they end. */
+    private ClusterException skipCorrupt(RocksDBException failure) {
+        byte[] start = positioned ? KeySearch.successor(position) : position;
+        byte[] key = snapshot == null ? null : corruptBlobKey(start);
+        byte[] behind = key != null ? KeySearch.successor(key) : KeySearch.firstBehind(start, this::seekFails);
+        if (behind != null) {
+            // An iterator that has failed repeats its error on some later seeks.
+            iterator.close();
+            iterator = db.newIterator(family, read);
+            position = behind;
+            positioned = false;
+            ended = false;
+        }
+        return RocksFailures.reading(store.folder(), key, failure);
+    }
+
+    private boolean seekFails(byte[] key) {
+        return !isEmpty(key, key);
+    }
+
+    /** The first key from {@code start} on, if the tables can be read there and only its value cannot. */
+    private byte @Nullable [] corruptBlobKey(byte[] start) {
+        if (seekFails(start)) {
+            return null;
+        }
+        // An iterator reads no blob at or behind its upper bound.
+        byte[] behind = KeySearch.firstBehind(start, end -> isEmpty(start, end));
+        if (behind == null || behind[behind.length - 1] != 0 || seekFails(behind)) {
+            return null;
+        }
+        byte[] key = Arrays.copyOf(behind, behind.length - 1);
+        try (ReadOptions read = new ReadOptions().setSnapshot(snapshot)) {
+            db.get(family, read, key);
+            return null;
+        } catch (RocksDBException e) {
+            return key;
+        }
+    }
+
+    /** Whether a range can be read and has no row. */
+    private boolean isEmpty(byte[] from, byte[] to) {
+        try (Slice end = new Slice(to);
+                ReadOptions read = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(end);
+                RocksIterator probe = db.newIterator(family, read)) {
+            probe.seek(from);
+            return !probe.isValid() && !hasFailed(probe);
+        }
+    }
+
+    private static boolean hasFailed(RocksIterator iterator) {
+        try {
+            iterator.status();
+            return false;
+        } catch (RocksDBException e) {
+            return true;
         }
     }
 
@@ -114,6 +196,9 @@ final class RocksCursor implements Cursor<Row> {
         if (!released) {
             released = true;
             iterator.close();
+            if (snapshot != null) {
+                db.releaseSnapshot(snapshot);
+            }
             options.forEach(AbstractNativeReference::close);
         }
     }

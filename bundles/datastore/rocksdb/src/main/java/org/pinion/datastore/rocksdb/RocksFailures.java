@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -32,6 +33,22 @@ final class RocksFailures {
                     "disk full: nothing more can be written to " + folder + "; make room and try again", failure);
         }
         return storage(what + " the datastore in " + folder + " failed: " + failure.getMessage(), failure);
+    }
+
+    /** A failure to read {@code key}, or unknown keys if it is null. */
+    static ClusterException reading(Path folder, byte @Nullable [] key, Exception failure) {
+        return isCorruption(failure)
+                ? new CorruptDataException(
+                        "the datastore in " + folder + " has corrupt data: " + failure.getMessage(), key, failure)
+                : of("reading", folder, failure);
+    }
+
+    /** Whether stored bytes are wrong or gone, as opposed to a failure that may pass, such as too many open files. */
+    static boolean isCorruption(Exception failure) {
+        Status status = failure instanceof RocksDBException engine ? engine.getStatus() : null;
+        return failure instanceof PackFiles.DamagedPackException
+                || (status != null && status.getCode() == Status.Code.Corruption)
+                || (status != null && mentions(failure, "No such file"));
     }
 
     /** A failure to open the store in {@code folder}. */

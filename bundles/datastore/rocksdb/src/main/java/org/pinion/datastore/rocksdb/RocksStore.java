@@ -182,7 +182,7 @@ final class RocksStore implements OpenDatastore {
         try {
             return db.get(family(space), key);
         } catch (RocksDBException e) {
-            throw RocksFailures.of("reading", folder, e);
+            throw RocksFailures.reading(folder, key, e);
         } finally {
             leave();
         }
@@ -192,17 +192,24 @@ final class RocksStore implements OpenDatastore {
     public boolean contains(Space space, byte[] key) {
         enter();
         try {
-            return db.keyExists(family(space), key);
+            return exists(space, key);
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(folder, key, e);
         } finally {
             leave();
         }
+    }
+
+    /** The native method throws this exception without declaring it. */
+    private boolean exists(Space space, byte[] key) throws RocksDBException {
+        return db.keyExists(family(space), key);
     }
 
     @Override
     public Cursor<Row> scan(Space space, byte[] from, byte @Nullable [] to) {
         enter();
         try {
-            RocksCursor cursor = new RocksCursor(this, db, family(space), from, to);
+            RocksCursor cursor = new RocksCursor(this, db, family(space), Tuning.hasBlobs(space), from, to);
             cursors.add(cursor);
             return cursor;
         } finally {

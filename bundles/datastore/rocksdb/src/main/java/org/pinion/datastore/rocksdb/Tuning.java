@@ -96,6 +96,10 @@ final class Tuning implements AutoCloseable {
         return family(MIB);
     }
 
+    static boolean hasBlobs(Space space) {
+        return space == Space.DAG || space == Space.BLOCKS;
+    }
+
     ColumnFamilyOptions family(Space space) {
         return switch (space) {
             case META, NODE -> family(4 * MIB);

@@ -1,0 +1,99 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.mvstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.testkit.contract.ScanResult.corruptOnGet;
+import static org.pinion.itests.testkit.contract.ScanResult.key;
+import static org.pinion.itests.testkit.contract.ScanResult.value;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.contract.ScanResult;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+
+class CorruptPagesTest {
+    private static final int ROWS = 40;
+    /** Large enough for a page of its own. */
+    private static final int BYTES = 32 << 10;
+
+    @TempDir
+    Path folder;
+
+    private MvStore store;
+
+    @BeforeEach
+    void corruptTwoPages() throws IOException {
+        store = MvStore.open(folder);
+        put(IntStream.range(0, ROWS));
+        store.close();
+        Path file = folder.resolve("pinion.mv");
+        for (int number : new int[] {7, 20}) {
+            // The last byte of the value's length.
+            DiskFaults.flipBit(file, DiskFaults.find(file, value(number, BYTES)) - 1);
+        }
+        store = MvStore.open(folder);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private void put(IntStream numbers) {
+        numbers.forEach(i ->
+                store.write(new WriteBatch().put(Space.BLOCKS, key(i), value(i, BYTES)), Durability.LATER));
+    }
+
+    @Test
+    void readsReportCorruptPagesAndAScanContinuesBehindThem() {
+        assertThat(corruptOnGet(store, Space.BLOCKS, ROWS, BYTES)).containsExactly(7, 20);
+
+        ScanResult scan = ScanResult.of(store, Space.BLOCKS);
+        assertThat(scan.ranges()).isEqualTo(2);
+        assertThat(scan.rows()).isSorted().hasSize(ROWS - 2).doesNotContain(7, 20);
+        try (Cursor<Row> before = store.scan(Space.BLOCKS, key(6), key(7))) {
+            assertThat(before.next().key()).isEqualTo(key(6));
+            assertThat(before.next()).isNull();
+        }
+    }
+
+    @Test
+    void writesAndDeletesHealRowsOfCorruptPagesForGood() {
+        put(IntStream.of(7));
+        store.write(new WriteBatch().delete(Space.BLOCKS, key(20)), Durability.SYNC);
+        store.close();
+        store = MvStore.open(folder);
+
+        assertThat(store.get(Space.BLOCKS, key(7))).isEqualTo(value(7, BYTES));
+        assertThat(store.contains(Space.BLOCKS, key(20))).isFalse();
+        assertThat(ScanResult.of(store, Space.BLOCKS).rows())
+                .isSorted()
+                .hasSize(ROWS - 1)
+                .contains(7);
+
+        store.write(new WriteBatch().deleteRange(Space.BLOCKS, key(1), key(ROWS)), Durability.SYNC);
+        assertThat(ScanResult.of(store, Space.BLOCKS).rows()).containsExactly(0);
+    }
+}

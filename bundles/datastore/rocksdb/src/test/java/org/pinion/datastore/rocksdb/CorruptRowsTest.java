@@ -1,0 +1,144 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.testkit.contract.ScanResult.corruptOnGet;
+import static org.pinion.itests.testkit.contract.ScanResult.key;
+import static org.pinion.itests.testkit.contract.ScanResult.value;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.contract.ScanResult;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+
+class CorruptRowsTest {
+    private static final int PACKED = 32 << 10;
+    private static final int BLOB = 8 << 10;
+    private static final int INLINE = 1 << 10;
+
+    @TempDir
+    Path folder;
+
+    private PackingStore store;
+
+    @BeforeEach
+    void open() {
+        store = PackingStore.open(folder, Settings.DEFAULT, Runnable::run);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private void put(IntStream numbers, int bytes) {
+        numbers.forEach(i ->
+                store.write(new WriteBatch().put(Space.BLOCKS, key(i), value(i, bytes)), Durability.UNLOGGED));
+    }
+
+    private void flip(String name, int bytes, int... numbers) throws IOException {
+        close();
+        Path file = DiskFaults.largest(folder, name);
+        for (int number : numbers) {
+            DiskFaults.flipBit(file, DiskFaults.find(file, value(number, bytes)) + 100);
+        }
+        open();
+    }
+
+    @ParameterizedTest
+    @CsvSource({".*pack," + PACKED, ".*blob," + BLOB})
+    void eachCorruptBlockIsReportedByItsKeyAndHealedByAWrite(String name, int bytes) throws IOException {
+        put(IntStream.range(0, 20), bytes);
+        flip(name, bytes, 0, 7, 8, 19);
+
+        assertThat(corruptOnGet(store, Space.BLOCKS, 20, bytes)).containsExactly(0, 7, 8, 19);
+        ScanResult scan = ScanResult.of(store, Space.BLOCKS);
+        assertThat(scan.corrupt()).containsExactly(0, 7, 8, 19);
+        assertThat(scan.rows()).hasSize(16).isSorted();
+        assertThat(scan.ranges()).isZero();
+
+        put(IntStream.of(0, 7, 8), bytes);
+        store.write(new WriteBatch().delete(Space.BLOCKS, key(19)), Durability.SYNC);
+        store.compact(Space.BLOCKS);
+
+        assertThat(corruptOnGet(store, Space.BLOCKS, 19, bytes)).isEmpty();
+        assertThat(ScanResult.of(store, Space.BLOCKS))
+                .isEqualTo(new ScanResult(IntStream.range(0, 19).boxed().toList(), List.of(), 0));
+    }
+
+    @Test
+    void aScanSkipsExactlyTheRowsOfCorruptTableBlocksAndWritesHealThem() throws IOException {
+        put(IntStream.range(0, 300), INLINE);
+        flip(".*sst", INLINE, 50, 200);
+
+        List<Integer> corrupt = corruptOnGet(store, Space.BLOCKS, 300, INLINE);
+        ScanResult scan = ScanResult.of(store, Space.BLOCKS);
+
+        assertThat(corrupt).contains(50, 200).hasSizeLessThan(40);
+        assertThat(scan.ranges()).isEqualTo(2);
+        assertThat(scan.rows()).isSorted().hasSize(300 - corrupt.size()).doesNotContainAnyElementsOf(corrupt);
+        assertThatThrownBy(() -> store.contains(Space.BLOCKS, key(50))).isInstanceOf(CorruptDataException.class);
+        put(corrupt.stream().mapToInt(i -> i), INLINE);
+        assertThat(corruptOnGet(store, Space.BLOCKS, 300, INLINE)).isEmpty();
+    }
+
+    @Test
+    void packedBlocksWhoseIndexIsCorruptAreHealedByAWriteAndNoPackIsDeleted() throws IOException {
+        put(IntStream.range(0, 1200), PACKED / 2);
+        close();
+        DiskFaults.flipBit(DiskFaults.largest(folder, ".*sst"), 12_000);
+        open();
+
+        List<Integer> corrupt = corruptOnGet(store, Space.BLOCKS, 1200, PACKED / 2);
+        assertThat(corrupt).isNotEmpty();
+        ScanResult scan = ScanResult.of(store, Space.BLOCKS);
+        assertThat(scan.ranges()).isEqualTo(1);
+        assertThat(scan.rows()).hasSize(1200 - corrupt.size());
+        put(corrupt.stream().mapToInt(i -> i), PACKED / 2);
+        store.compact(Space.BLOCKS);
+
+        assertThat(corruptOnGet(store, Space.BLOCKS, 1200, PACKED / 2)).isEmpty();
+    }
+
+    @Test
+    void packCompactionMovesOnPastCorruptBlocksWhichStayCorrupt() throws IOException {
+        put(IntStream.range(0, 20), PACKED);
+        flip(".*pack", PACKED, 1);
+        DiskFaults.truncate(folder.resolve("packs/1.pack"), 19L * PACKED + 1);
+        store.write(new WriteBatch().deleteRange(Space.BLOCKS, key(3), key(19)), Durability.SYNC);
+
+        store.compact(Space.BLOCKS);
+
+        assertThat(ScanResult.of(store, Space.BLOCKS)).isEqualTo(new ScanResult(List.of(0, 2), List.of(1, 19), 0));
+        store.write(new WriteBatch().delete(Space.BLOCKS, key(19)), Durability.SYNC);
+        store.compact(Space.BLOCKS);
+        assertThat(DiskFaults.files(folder, ".*pack"))
+                .singleElement()
+                .satisfies(pack -> assertThat(pack).hasSize(3L * PACKED));
+    }
+}
