@@ -56,10 +56,12 @@ public interface Exchange {
 
     /**
      * Sends bytes; completes when the socket took them. One write at a time. The first write sends status and headers.
+     * While the request body is being read, the server may store the bytes instead and send them afterwards, because
+     * reverse proxies stop sending a body when the response begins.
      */
     CompletionStage<Void> write(ByteBuffer data);
 
-    /** Whether the first byte was sent. */
+    /** Whether the first write has happened. */
     boolean isCommitted();
 
     /**

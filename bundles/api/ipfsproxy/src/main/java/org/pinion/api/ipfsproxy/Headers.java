@@ -23,6 +23,7 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.StreamEnd;
 
 /**
  * What of the headers is passed on. Pure.
@@ -57,6 +58,7 @@ final class Headers {
         Set<String> dropped = hop(from.headers().getOrDefault("connection", List.of()));
         dropped.add("content-length");
         dropped.add(FORWARDED_FOR);
+        dropped.add(StreamEnd.HEADER.toLowerCase(Locale.ROOT));
         if (!host) {
             dropped.add("host");
         }
@@ -66,6 +68,8 @@ final class Headers {
                     header.getValue().forEach(value -> fields.add(header.getKey(), value));
                 }
             }
+            // without it, a Pinion node concludes from X-Forwarded-For that its trailers are lost
+            fields.put("TE", "trailers");
             List<String> before = from.headers().getOrDefault(FORWARDED_FOR, List.of());
             String chain = String.join(", ", before);
             fields.put("X-Forwarded-For", chain.isEmpty() ? from.remote() : chain + ", " + from.remote());

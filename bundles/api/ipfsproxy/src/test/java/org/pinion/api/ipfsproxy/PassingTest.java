@@ -57,7 +57,7 @@ class PassingTest {
                     "Connection: Upgrade",
                     "Upgrade: websocket",
                     "User-Agent: me",
-                    "TE: trailers");
+                    "TE: trailers, deflate");
             assertThat(answer)
                     .startsWith("HTTP/1.1 404 Not Found\r\n")
                     .contains("\r\nServer: kubo/1\r\n", "\r\nX-One: a\r\nX-One: b\r\n", "1970")
@@ -73,7 +73,7 @@ class PassingTest {
                             "\r\nx-two: 1\r\nx-two: 2\r\n",
                             "\r\nuser-agent: me\r\n",
                             "\r\nx-forwarded-for: 127.0.0.1\r\n")
-                    .doesNotContain("upgrade", "trailers", "accept-encoding", "connection: close");
+                    .doesNotContain("upgrade", "deflate", "accept-encoding", "connection: close");
         }
     }
 

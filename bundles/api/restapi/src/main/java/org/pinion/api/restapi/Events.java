@@ -48,7 +48,7 @@ final class Events implements AutoCloseable {
     private static final int MAX_QUEUED = 16 * MAX_READERS;
     private static final int CHUNK_BYTES = 32 << 10;
     /** Shows readers and what is between them and us that the stream is alive. */
-    private static final Duration BEAT = Duration.ofSeconds(15);
+    private static final Duration BEAT = Duration.ofSeconds(10);
 
     private record Event(String type, Instant at, Consumer<JsonBuffer> fields) {}
 
@@ -108,6 +108,8 @@ final class Events implements AutoCloseable {
                 .number(reader.position)
                 .raw("\n\n");
         exchange.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache");
+        // nginx would keep events until its buffer is full
+        exchange.header("X-Accel-Buffering", "no");
         exchange.onStop(() -> execute(() -> end(reader)));
         // the server calls only after this method: nothing else writes yet
         reader.writing = true;

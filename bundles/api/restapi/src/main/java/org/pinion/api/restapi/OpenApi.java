@@ -227,7 +227,9 @@ final class OpenApi {
         return switch (kind) {
             case "none" -> "{\"204\":{\"description\":\"Done; no body\"}" + errors;
             case "lines" ->
-                "{\"200\":{\"description\":\"One object per line; a failure on the way is in the trailer X-Stream-Error\","
+                "{\"200\":{\"description\":\"One object per line; a failure on the way is in the trailer X-Stream-Error,"
+                        + " or aborts the connection behind a proxy. With the header X-Stream-End: record, the byte 0x1E and"
+                        + " an object with the key error end the body\","
                         + "\"content\":{\"application/json\":{\"schema\":" + schema(name)
                         + "}}},\"204\":{\"description\":\"Nothing to list; no body\"}" + errors;
             case "array" ->

@@ -55,7 +55,6 @@ import org.slf4j.LoggerFactory;
 /** One API behind a server's listeners: the way of a request through authentication, cross-origin rules and redirects to its route. */
 final class ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
-    private static final String STREAM_ERROR = "X-Stream-Error";
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
     private static final String SERVER = "pinion/" + Versions.FULL;
 
@@ -176,7 +175,7 @@ final class ApiHandler {
             Response.writeError(request, response, last, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431);
             return;
         }
-        Callback end = limited(request, endPoint, last);
+        Callback end = limited(request, socket == null ? endPoint : socket, last);
         if (target == null) {
             refuse(
                     exchange,
@@ -240,8 +239,12 @@ final class ApiHandler {
         String tail = query == null ? "" : "?" + query;
         String cleaned = api.cleansPaths() ? Paths.clean(path) : path;
         if (api.cleansPaths() && path.length() > 1 && path.endsWith("/") && cleaned.length() > 1) {
-            String target = Paths.encode(cleaned.substring(0, cleaned.length() - 1)) + tail;
-            redirect(exchange, 307, target, end);
+            String target = Paths.encode(cleaned.substring(0, cleaned.length() - 1));
+            if (cleaned.equals(path) && Downstream.of(request) == Downstream.DROPS_TRAILERS) {
+                // relative, because a proxy may serve the API under a path prefix
+                target = ".." + target.substring(target.lastIndexOf('/'));
+            }
+            redirect(exchange, 307, target + tail, end);
             return;
         }
         if (!cleaned.equals(path)) {
@@ -298,10 +301,14 @@ final class ApiHandler {
             rethrowFatal(failure, last);
         }
         stage.whenComplete((done, failure) -> {
-            if (failure == null) {
-                exchange.finish(last);
-            } else {
+            if (failure != null) {
                 failed(route, exchange, failure, last);
+            } else if (!exchange.streamError().isEmpty() && exchange.prefersErrorResponse()) {
+                String error = exchange.streamError();
+                exchange.forget();
+                refuse(exchange, 500, error, last);
+            } else {
+                exchange.finish(last);
             }
         });
     }
@@ -318,7 +325,7 @@ final class ApiHandler {
         int status = error.code().httpStatus();
         if (error.getCause() instanceof EofException) {
             LOG.debug("api={} route={} client left: {}", api.name(), route.name(), error.getMessage());
-            last.failed(failure);
+            exchange.abort(last, failure);
             return;
         }
         if (status >= 500) {
@@ -327,14 +334,14 @@ final class ApiHandler {
         } else {
             LOG.debug("api={} route={} status={} error={}", api.name(), route.name(), status, error.getMessage());
         }
-        if (!exchange.isCommitted()) {
+        if (!exchange.isCommitted() || exchange.prefersErrorResponse()) {
             exchange.forget();
             refuse(exchange, status, String.valueOf(error.getMessage()), last);
-        } else if (!route.equals(otherwise) && exchange.hasTrailer(STREAM_ERROR)) {
-            exchange.trailer(STREAM_ERROR, String.valueOf(error.getMessage()));
+        } else if (!route.equals(otherwise) && exchange.hasTrailer(ResponseWriter.STREAM_ERROR)) {
+            exchange.trailer(ResponseWriter.STREAM_ERROR, String.valueOf(error.getMessage()));
             exchange.finish(last);
         } else {
-            last.failed(failure);
+            exchange.abort(last, failure);
         }
     }
 

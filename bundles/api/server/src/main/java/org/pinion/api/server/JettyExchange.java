@@ -16,28 +16,17 @@ package org.pinion.api.server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.eclipse.jetty.http.HttpFields;
-import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -45,32 +34,19 @@ import org.pinion.spi.http.Exchange;
 
 /** An exchange over Jetty. For one thread at a time, but {@link #stop} may come from any. */
 final class JettyExchange implements Exchange {
-    /** Headers that the server sets first. */
-    private static final Set<String> ONCE = Set.of("server", "date");
-
     /** How long a reader waits for more of a request's body. */
     private static final Duration BODY_IDLE = Duration.ofMinutes(5);
 
-    private record Header(String name, String value) {}
-
     private Request info;
     private final org.eclipse.jetty.server.Request request;
-    private final Response response;
-    private final List<Header> base = new ArrayList<>();
-    private final List<Header> headers = new ArrayList<>();
-    private final Set<String> announced = new HashSet<>();
-    private final Map<String, String> trailers = new LinkedHashMap<>();
+    private final ResponseWriter writer;
     private volatile @Nullable IdleBody body;
+
+    /** Null until the handler begins to read the body. */
+    private volatile @Nullable UploadProgress upload;
     /** What {@link #read} gave last. */
     private Content.@Nullable Chunk chunk;
 
-    private int status = 200;
-    private boolean committed;
-
-    /** Whether the first write was all of the answer. */
-    private boolean whole;
-
-    private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
     private volatile @Nullable String stopped;
     private volatile @Nullable Runnable ending;
     private @Nullable Tokens tokens;
@@ -84,7 +60,7 @@ final class JettyExchange implements Exchange {
     JettyExchange(Request info, org.eclipse.jetty.server.Request request, Response response) {
         this.info = info;
         this.request = request;
-        this.response = response;
+        this.writer = new ResponseWriter(request, response);
     }
 
     @Override
@@ -99,13 +75,22 @@ final class JettyExchange implements Exchange {
         if (stream == null) {
             ConnectionMetaData connection = request.getConnectionMetaData();
             stream = new IdleBody(
-                    Content.Source.asInputStream(request),
+                    upload().track(Content.Source.asInputStream(request)),
                     BODY_IDLE,
                     connection.getConnector().getScheduler(),
                     this::cut);
             body = stream;
         }
         return stream;
+    }
+
+    private UploadProgress upload() {
+        UploadProgress progress = upload;
+        if (progress == null) {
+            progress = new UploadProgress(request.getLength());
+            upload = progress;
+        }
+        return progress;
     }
 
     /** The client sends no more of its request: the connection goes, or with HTTP/2 the request only. */
@@ -141,6 +126,7 @@ final class JettyExchange implements Exchange {
     }
 
     private void readChunk(CompletableFuture<Optional<ByteBuffer>> next) {
+        UploadProgress progress = upload();
         while (true) {
             Content.Chunk read = request.read();
             if (read == null) {
@@ -153,11 +139,13 @@ final class JettyExchange implements Exchange {
             }
             if (read.hasRemaining()) {
                 chunk = read;
+                progress.advance(read.remaining());
                 next.complete(Optional.of(read.getByteBuffer()));
                 return;
             }
             read.release();
             if (read.isLast()) {
+                progress.advance(-1);
                 watchAgain();
                 next.complete(Optional.empty());
                 return;
@@ -168,14 +156,14 @@ final class JettyExchange implements Exchange {
     @Override
     public Exchange status(int value) {
         refuseCommitted();
-        status = value;
+        writer.status(value);
         return this;
     }
 
     @Override
     public Exchange header(String name, String value) {
         refuseCommitted();
-        headers.add(new Header(name, value));
+        writer.header(name, value);
         return this;
     }
 
@@ -217,68 +205,55 @@ final class JettyExchange implements Exchange {
 
     /** A header of the server itself: it stays when a handler fails and its headers are dropped. */
     void baseHeader(String name, String value) {
-        base.add(new Header(name, value));
+        writer.baseHeader(name, value);
     }
 
     @Override
     public Exchange announceTrailer(String name) {
         refuseCommitted();
-        headers.add(new Header("Trailer", name));
-        announced.add(name);
+        writer.announceTrailer(name);
         return this;
     }
 
     @Override
     public Exchange trailer(String name, String value) {
-        if (!announced.contains(name)) {
+        if (!writer.hasTrailer(name)) {
             throw new IllegalArgumentException("trailer was not announced: " + name);
         }
-        trailers.put(name, value);
+        writer.trailer(name, value);
         return this;
     }
 
     @Override
     public CompletableFuture<Void> write(ByteBuffer data) {
         refuseStopped();
-        if (whole && !data.hasRemaining()) {
-            return lastWrite;
-        }
-        boolean first = !committed;
-        commit();
-        whole = first && isAll(data);
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        lastWrite = done;
-        response.write(
-                whole,
-                data,
-                Callback.from(InvocationType.EITHER, () -> done.complete(null), done::completeExceptionally));
-        return done;
-    }
-
-    private boolean isAll(ByteBuffer data) {
-        return data.hasRemaining()
-                && announced.isEmpty()
-                && response.getHeaders().getLongField(HttpHeader.CONTENT_LENGTH) == data.remaining();
+        return writer.write(data, upload);
     }
 
     @Override
     public boolean isCommitted() {
-        return committed;
+        return writer.isCommitted();
     }
 
     /** Ends the answer after the last write. */
     void finish(Callback callback) {
         unwatch();
-        commit();
-        lastWrite.whenComplete((done, failure) -> {
-            if (failure != null) {
-                callback.failed(failure);
-            } else if (whole) {
-                callback.succeeded();
-            } else {
-                response.write(true, BufferUtil.EMPTY_BUFFER, callback);
-            }
-        });
+        writer.finish(callback);
+    }
+
+    /** Ends the response in a way that every HTTP client reports as an error. */
+    void abort(Callback callback, Throwable failure) {
+        writer.abort(callback, failure);
+    }
+
+    /** The failure that the handler put into the trailer; empty if there is none. */
+    String streamError() {
+        return writer.streamError();
+    }
+
+    /** Whether a failure should replace what the handler has written, none of which has been sent. */
+    boolean prefersErrorResponse() {
+        return writer.prefersErrorResponse();
     }
 
     /** While the body was read, its reader saw the client's end. */
@@ -301,6 +276,7 @@ final class JettyExchange implements Exchange {
     /** The request is over, in whatever way: what watched its client and its body goes. */
     void ended() {
         unwatch();
+        writer.close();
         IdleBody stream = body;
         if (stream != null) {
             stream.forget();
@@ -309,19 +285,15 @@ final class JettyExchange implements Exchange {
 
     /** Drops what a handler prepared but did not send. */
     void forget() {
-        refuseCommitted();
-        status = 200;
-        headers.clear();
-        announced.clear();
-        trailers.clear();
+        writer.reset();
     }
 
     boolean hasTrailer(String name) {
-        return announced.contains(name);
+        return writer.hasTrailer(name);
     }
 
     int status() {
-        return status;
+        return writer.status();
     }
 
     /**
@@ -341,45 +313,8 @@ final class JettyExchange implements Exchange {
         stopped = null;
     }
 
-    private void commit() {
-        if (committed) {
-            return;
-        }
-        committed = true;
-        response.setStatus(status);
-        HttpFields.Mutable fields = response.getHeaders();
-        base.forEach(header -> fields.add(header.name, wire(header.value)));
-        for (Header header : headers) {
-            if (ONCE.contains(header.name.toLowerCase(Locale.ROOT))) {
-                fields.put(header.name, wire(header.value));
-            } else {
-                fields.add(header.name, wire(header.value));
-            }
-        }
-        if (!announced.isEmpty()) {
-            response.setTrailersSupplier(() -> {
-                HttpFields.Mutable last = HttpFields.build();
-                trailers.forEach((name, value) -> last.add(name, wire(value)));
-                return last;
-            });
-        }
-    }
-
-    /** Header values travel as Latin-1; UTF-8 bytes go through unchanged, line breaks become blanks. */
-    private static String wire(String value) {
-        int plain = 0;
-        while (plain < value.length() && value.charAt(plain) >= ' ' && value.charAt(plain) < 128) {
-            plain++;
-        }
-        if (plain == value.length()) {
-            return value;
-        }
-        String line = value.replace('\r', ' ').replace('\n', ' ');
-        return new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-    }
-
     private void refuseCommitted() {
-        if (committed) {
+        if (writer.isCommitted()) {
             throw new IllegalStateException("the answer to " + info.rawTarget() + " was already begun");
         }
     }

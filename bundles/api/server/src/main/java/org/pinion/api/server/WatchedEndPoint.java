@@ -14,6 +14,7 @@
 package org.pinion.api.server;
 
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadPendingException;
 import java.nio.channels.SelectionKey;
@@ -81,6 +82,18 @@ final class WatchedEndPoint extends ArmedEndPoint {
             endPoint = inside.getSslConnection().getEndPoint();
         }
         return endPoint instanceof WatchedEndPoint socket ? socket : null;
+    }
+
+    /**
+     * Chooses whether closing resets the connection. A response to HTTP/1.0 without a length ends with the connection, so only a
+     * TCP reset shows that it is incomplete.
+     */
+    void resetOnClose(boolean reset) {
+        try {
+            getChannel().setOption(StandardSocketOptions.SO_LINGER, reset ? 0 : -1);
+        } catch (IOException broken) {
+            close(broken);
+        }
     }
 
     /** Long heads of requests take their room from there. */
