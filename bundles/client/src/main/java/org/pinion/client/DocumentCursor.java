@@ -58,6 +58,11 @@ final class DocumentCursor<T> implements Cursor<T> {
         }
     }
 
+    /** After the last document: whether a proxy may have dropped the trailer of a failure. */
+    boolean isUnconfirmed() {
+        return exchange.lacksResult() && exchange.isProxied();
+    }
+
     private void failLocally() {
         IOException local = body == null ? null : body.failure();
         if (local != null) {
@@ -67,7 +72,7 @@ final class DocumentCursor<T> implements Cursor<T> {
 
     private @Nullable T read() {
         if (exchange.isWithoutContent()) {
-            exchange.failOnTrailer();
+            exchange.drain();
             return null;
         }
         try {
@@ -82,7 +87,7 @@ final class DocumentCursor<T> implements Cursor<T> {
         } catch (IOException | IllegalArgumentException | ArithmeticException | DateTimeException e) {
             throw exchange.broken(e);
         }
-        exchange.failOnTrailer();
+        exchange.drain();
         return null;
     }
 

@@ -32,7 +32,7 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * Events as they happen. {@link #next} waits for one; it fails when the connection does, or when the server was silent for
- * a minute (it says something every 15 s). {@link #lastId} tells where another stream has to go on. For one thread, but
+ * a minute (it says something every 15 s at least). {@link #lastId} tells where another stream has to go on. For one thread, but
  * for {@link #close}.
  *
  * @spec https://html.spec.whatwg.org/multipage/server-sent-events.html

@@ -48,21 +48,24 @@ final class HttpConnection implements AutoCloseable {
     private boolean reusable;
     private volatile boolean complete;
     private final boolean once;
+    private final String pathPrefix;
     private long deadlineNanos;
     private boolean limited;
 
     HttpConnection(Transport.Channel channel) throws IOException {
-        this(channel, false);
+        this(channel, false, "");
     }
 
     /**
      * A connection over a channel.
      *
      * @param once whether it is for one request only
+     * @param pathPrefix under which the API is served at the other end; may be empty
      */
-    HttpConnection(Transport.Channel channel, boolean once) throws IOException {
+    HttpConnection(Transport.Channel channel, boolean once, String pathPrefix) throws IOException {
         this.channel = channel;
         this.once = once;
+        this.pathPrefix = pathPrefix;
         this.in = new BufferedInputStream(channel.in(), BUFFER_BYTES);
         this.out = channel.out();
     }
@@ -100,6 +103,10 @@ final class HttpConnection implements AutoCloseable {
 
     OutputStream out() {
         return out;
+    }
+
+    String pathPrefix() {
+        return pathPrefix;
     }
 
     /** How the server is called in requests. */

@@ -15,11 +15,14 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.pinion.spi.http.StreamEnd;
 
 /** A request that was answered without an error; its body is still to be read. */
 final class HttpExchange implements AutoCloseable {
@@ -29,6 +32,7 @@ final class HttpExchange implements AutoCloseable {
     private final HttpConnection connection;
     private final HttpConnection.Answer answer;
     private final Request request;
+    private final InputStream body;
     private boolean ended;
 
     /**
@@ -45,6 +49,9 @@ final class HttpExchange implements AutoCloseable {
         this.connection = connection;
         this.answer = answer;
         this.request = request;
+        boolean promised =
+                answer.header(StreamEnd.HEADER.toLowerCase(Locale.ROOT)).equals(StreamEnd.RECORD);
+        this.body = promised && !isWithoutContent() ? new EndRecordInput(answer.body()) : answer.body();
     }
 
     /** Reads one value. */
@@ -55,8 +62,8 @@ final class HttpExchange implements AutoCloseable {
     /** Reads one value and the rest of the body. */
     <T> T read(Action<T> action) {
         try {
-            T value = action.on(new JsonIn(answer.body(), request.offsets));
-            answer.body().readAllBytes();
+            T value = action.on(new JsonIn(body, request.offsets));
+            drain();
             return value;
         } catch (IOException | IllegalArgumentException | ArithmeticException | DateTimeException e) {
             throw broken(e);
@@ -73,12 +80,17 @@ final class HttpExchange implements AutoCloseable {
         return connection.host();
     }
 
+    /** The target as it was sent, with its path prefix. */
+    String target() {
+        return request.line.substring(request.line.indexOf(' ') + 1);
+    }
+
     boolean isWithoutContent() {
         return answer.status() == 204;
     }
 
     InputStream body() {
-        return answer.body();
+        return body;
     }
 
     Offsets times() {
@@ -90,28 +102,42 @@ final class HttpExchange implements AutoCloseable {
         connection.deadline(System.nanoTime() + time.toNanos());
     }
 
+    /** Reads the rest of the body, and throws the failure that the server reports at its end. */
     void drain() {
         try {
-            answer.body().readAllBytes();
+            body.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
             throw broken(e);
         }
-    }
-
-    ApiException broken(Exception e) {
-        IOException cause = e instanceof IOException io ? io : new IOException(e.getMessage(), e);
-        String path = request.line.replaceFirst("\\?.*", "");
-        return new ApiException("the answer to " + path + " cannot be used: " + request.reason.apply(cause), cause);
-    }
-
-    void failOnTrailer() {
-        drain();
         String text = answer.body().trailers().getOrDefault(STREAM_ERROR, List.of()).stream()
                 .filter(value -> !value.isEmpty())
                 .collect(Collectors.joining("; "));
         if (!text.isEmpty()) {
             throw new ApiException(500, text);
         }
+    }
+
+    /** After {@link #drain}: whether the server announced its result in a trailer only, and that has not arrived. */
+    boolean lacksResult() {
+        return !(body instanceof EndRecordInput)
+                && !isWithoutContent()
+                && answer.header("trailer").toLowerCase(Locale.ROOT).contains(STREAM_ERROR)
+                && !answer.body().trailers().containsKey(STREAM_ERROR);
+    }
+
+    /** Whether a proxy has left its mark. Peers of IPFS Cluster send no {@code Server} header. */
+    boolean isProxied() {
+        String server = answer.header("server");
+        return !answer.header("via").isEmpty() || !(server.isEmpty() || server.startsWith("pinion/"));
+    }
+
+    ApiException broken(Exception e) {
+        if (body instanceof EndRecordInput stream && !stream.error().isEmpty()) {
+            return new ApiException(500, stream.error());
+        }
+        IOException cause = e instanceof IOException io ? io : new IOException(e.getMessage(), e);
+        String path = request.line.replaceFirst("\\?.*", "");
+        return new ApiException("the answer to " + path + " cannot be used: " + request.reason.apply(cause), cause);
     }
 
     /** Closes the connection: the request may still be on its way. */

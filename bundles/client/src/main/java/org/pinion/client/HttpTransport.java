@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.http.StreamEnd;
 
 /** Sends requests to the first endpoint that can be reached and reads answers. Any thread. */
 final class HttpTransport implements AutoCloseable {
@@ -49,6 +51,7 @@ final class HttpTransport implements AutoCloseable {
         this.sockets = new SocketTransport(settings, settings.https());
         headers.put("User-Agent", "pinion-client");
         headers.put("Accept", "application/json");
+        headers.put(StreamEnd.HEADER, StreamEnd.RECORD);
         settings.credentials().ifPresent(pair -> {
             String full = pair.indexOf(':') < 0 ? pair + ":" : pair;
             headers.put(
@@ -116,7 +119,7 @@ final class HttpTransport implements AutoCloseable {
     }
 
     /** A request whose body is sent while rows of the answer are read. */
-    <T> Cursor<T> upload(String target, Sending body, Executor sender, DocumentCursor.Reader<T> reader) {
+    <T> DocumentCursor<T> upload(String target, Sending body, Executor sender, DocumentCursor.Reader<T> reader) {
         // an idle connection may turn out to be closed when a part of the source is gone already
         connections.dropIdle();
         Map<String, String> head = body.headers(headers);
@@ -142,9 +145,14 @@ final class HttpTransport implements AutoCloseable {
     }
 
     void add(String target, AddSource source, Executor sender, AddOutput output) throws IOException {
-        try (Cursor<AddOutput.Added> rows = upload(target, new Upload(source), sender, PinRecords::added)) {
+        try (DocumentCursor<AddOutput.Added> rows = upload(target, new Upload(source), sender, PinRecords::added)) {
+            AddOutput.Added last = null;
             for (AddOutput.Added row = rows.next(); row != null; row = rows.next()) {
+                last = row.cid() == null ? last : row;
                 output.added(row);
+            }
+            if (rows.isUnconfirmed()) {
+                AddConfirmation.require(target, last, root -> none("GET", "/allocations/" + root));
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -178,13 +186,13 @@ final class HttpTransport implements AutoCloseable {
 
     /** Sends a request, follows where servers send it on to, and reads the head of the answer. */
     private HttpExchange send(String method, String target, Map<String, String> head, Body body) {
-        HttpExchange exchange = first(method, target, head, body);
-        return exchange.location(method).isEmpty() ? exchange : follow(exchange, method, target, head, body);
+        HttpExchange exchange = first(method, prefix -> prefix + target, head, body);
+        return exchange.location(method).isEmpty() ? exchange : follow(exchange, method, head, body);
     }
 
-    private HttpExchange follow(HttpExchange moved, String method, String target, Map<String, String> head, Body body) {
+    private HttpExchange follow(HttpExchange moved, String method, Map<String, String> head, Body body) {
         HttpExchange exchange = moved;
-        String url = (settings.https() ? "https://" : "http://") + moved.host() + target;
+        String url = (settings.https() ? "https://" : "http://") + moved.host() + moved.target();
         Map<String, String> others = new LinkedHashMap<>(head);
         others.remove("Authorization");
         try {
@@ -200,7 +208,8 @@ final class HttpTransport implements AutoCloseable {
                     throw new IOException("it was sent on more than " + Redirect.MAX + " times");
                 }
                 home &= at.isSameServer(start);
-                exchange = home ? first(method, at.target(), head, body) : away(at, method, others, body);
+                String path = at.target();
+                exchange = home ? first(method, prefix -> path, head, body) : away(at, method, others, body);
             }
             return exchange;
         } catch (IOException | IllegalArgumentException e) {
@@ -214,20 +223,24 @@ final class HttpTransport implements AutoCloseable {
     private HttpExchange away(Redirect to, String method, Map<String, String> head, Body body) throws IOException {
         Transport.Channel channel =
                 new SocketTransport(settings, to.https()).open(to.address(), settings.connectTimeout());
-        HttpConnection connection = new HttpConnection(channel, true);
+        HttpConnection connection = new HttpConnection(channel, true, "");
         connections.takeIn(connection);
         return ask(connection, method, to.target(), head, body);
     }
 
-    /** Sends a request, to the endpoints in order until one answers, and reads the head of the answer. */
-    private HttpExchange first(String method, String target, Map<String, String> head, Body body) {
+    /**
+     * Sends a request, to the endpoints in order until one answers, and reads the head of the answer.
+     *
+     * @param target makes the request target from the path prefix of an endpoint
+     */
+    private HttpExchange first(String method, UnaryOperator<String> target, Map<String, String> head, Body body) {
         StringJoiner failures = new StringJoiner("; ");
         IOException last = new IOException("no endpoint");
         for (Multiaddr endpoint : settings.endpoints()) {
             HttpConnection used = connections.takeIdle();
             if (used != null) {
                 try {
-                    return ask(used, method, target, head, body);
+                    return ask(used, method, target.apply(used.pathPrefix()), head, body);
                 } catch (IOException e) {
                     // an idle connection may have been closed by the server: ask again on a fresh one
                     if (used.anyByte()) {
@@ -238,7 +251,7 @@ final class HttpTransport implements AutoCloseable {
             HttpConnection fresh = null;
             try {
                 fresh = connect(endpoint);
-                return ask(fresh, method, target, head, body);
+                return ask(fresh, method, target.apply(fresh.pathPrefix()), head, body);
             } catch (IOException e) {
                 last = e;
                 failures.add((fresh == null ? "cannot connect to " : "request to ")
@@ -262,7 +275,8 @@ final class HttpTransport implements AutoCloseable {
         if (!settings.timeout().isZero()) {
             millis = Math.max(1, Math.min(millis, settings.timeout().toMillis()));
         }
-        HttpConnection connection = new HttpConnection(transport.open(endpoint, Duration.ofMillis(millis)));
+        HttpConnection connection =
+                new HttpConnection(transport.open(endpoint, Duration.ofMillis(millis)), false, PathPrefix.of(endpoint));
         connections.takeIn(connection);
         return connection;
     }

@@ -38,7 +38,12 @@ final class LineText implements Cursor<String> {
         try {
             String lines = exchange.isWithoutContent() ? null : read(exchange.body());
             if (lines == null) {
-                exchange.failOnTrailer();
+                exchange.drain();
+                if (exchange.lacksResult()) {
+                    throw new IOException(
+                            "it may be incomplete, because the trailer X-Stream-Error did not arrive; a proxy"
+                                    + " drops it, so connect to this peer directly, or upgrade it");
+                }
             }
             return lines;
         } catch (IOException e) {

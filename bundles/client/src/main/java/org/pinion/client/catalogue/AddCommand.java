@@ -115,8 +115,10 @@ final class AddCommand {
     }
 
     private void send(FileSource source, AddParams params) throws IOException {
+        boolean complete = false;
         try {
             call.adder().add(new Watched(source, this::tick), params, this::added);
+            complete = true;
         } catch (DownloadException e) {
             // as the reference: a source on the network counts as a failed call
             throw new ApiException(String.valueOf(e.getMessage()), e);
@@ -124,8 +126,10 @@ final class AddCommand {
             if (progress != null) {
                 progress.clear();
             }
-            // also before an error: what came is shown
-            finish();
+            // before an error, what came is shown too, unless its last CID would be taken for the root
+            if (complete || !quieter) {
+                finish();
+            }
         }
     }
 
@@ -141,9 +145,12 @@ final class AddCommand {
             return;
         }
         last = line;
+        if (quieter) {
+            return;
+        }
         if (!stream) {
             collected.add(line);
-        } else if (!quieter) {
+        } else {
             if (progress != null) {
                 progress.clear();
             }

@@ -16,11 +16,13 @@ package org.pinion.client.catalogue;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.StringJoiner;
 import org.pinion.client.catalogue.Command.Argument;
@@ -118,7 +120,11 @@ final class StateCommands {
             Path part = file.resolveSibling(file.getFileName() + ".part");
             try {
                 write(lines, part);
-                Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
+                // a crash must leave either the previous file or all of the new one
+                try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
+                    written.force(true);
+                }
+                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(part);
             }

@@ -50,7 +50,9 @@ final class Connecting {
         for (String text : global.value("host").split(",", -1)) {
             hosts.add(host(text));
         }
-        boolean https = global.flag("https") || (!credentials.isEmpty() && !global.flag("force-http"));
+        boolean https = global.flag("https")
+                || hosts.stream().allMatch(Connecting::namesTls)
+                || (!credentials.isEmpty() && !global.flag("force-http"));
         ClientSettings settings = new ClientSettings(
                         hosts,
                         https,
@@ -60,6 +62,10 @@ final class Connecting {
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
         return hosts.stream().anyMatch(Connecting::isLibp2p) ? settings.withTransport(libp2p(secret)) : settings;
+    }
+
+    private static boolean namesTls(Multiaddr address) {
+        return !isLibp2p(address) && (address.has("https") || address.has("tls"));
     }
 
     private static boolean isLibp2p(Multiaddr address) {

@@ -14,7 +14,8 @@
 
 /* What all views know of the cluster's peers, and how views ask again. */
 
-import {ApiError, get, list, strange} from './api.js';
+import {ApiError, get, strange} from './api.js';
+import {list} from './lists.js';
 import {h} from './dom.js';
 import {moment, short} from './text.js';
 

@@ -17,7 +17,8 @@
  * number of pins: those that were passed are asked for again on the way back.
  */
 
-import {eachLine, get, list, send} from './api.js';
+import {get} from './api.js';
+import {eachItem, list} from './lists.js';
 import {learnNames, nameOf} from './cluster.js';
 import {button, copy, h, say, show} from './dom.js';
 import {cidIn, conditions, field} from './find.js';
@@ -69,9 +70,7 @@ async function save(query, control) {
     parts = [];
   };
   try {
-    const response = await send('allocations', {query});
-    await eachLine(response, (line) => {
-      const pin = JSON.parse(line);
+    await eachItem('allocations', query, undefined, (pin) => {
       parts.push(`${[pin.cid, pin.name, pin.type, pin.timestamp, isTime(pin.expire_at) ? pin.expire_at : '', pin.replication_factor_min, pin.replication_factor_max,
         (pin.allocations ?? []).join(' '), Object.keys(pin.metadata ?? {}).length ? JSON.stringify(pin.metadata) : ''].map(field).join(',')}\r\n`);
       if (++rows % 20_000 === 0) {
@@ -154,8 +153,7 @@ export function pins({root, signal, query: asked}) {
   const fillStates = async (body, query) => {
     try {
       const cells = new Map([...body.rows].map((one) => [one.dataset.cid, one.querySelector('.state')]));
-      await eachLine(await send('pins', {signal, query}), (line) => {
-        const pin = JSON.parse(line);
+      await eachItem('pins', query, signal, (pin) => {
         const cell = cells.get(pin.cid);
         cell && show(cell, dots(pin.peer_map));
       });
