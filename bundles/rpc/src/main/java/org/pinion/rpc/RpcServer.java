@@ -40,6 +40,7 @@ import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,9 @@ import org.slf4j.LoggerFactory;
 @Component(service = RpcServer.class, immediate = true)
 public final class RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.rpc");
+    /** Framework property that {@code ipfs-cluster-follow} sets. */
+    private static final String FOLLOW = "pinion.follow";
+
     private static final int MAX_CALLS = 64;
     private static final int MAX_WAITING = 1024;
     /** Calls of one peer that run at once, so that it cannot take all workers; further ones wait. */
@@ -84,6 +88,10 @@ public final class RpcServer {
         parts = new Parts(context);
         trust = parts.of(TrustPolicy.class);
         methods = new ServerMethods(parts);
+        if (Boolean.parseBoolean(context.getProperty(FOLLOW))) {
+            // A follower's IPFS node belongs to a volunteer and may hold unpinned data that is not the cluster's.
+            methods.close(RpcMethods.CLUSTER_REPO_GC_LOCAL);
+        }
         workers = executors.workers("rpc-server", MAX_CALLS, MAX_WAITING);
         host.handle(Versions.RPC_PROTOCOL, this::accept);
         host.handle(Traced.PROTOCOL, this::accept);

@@ -94,6 +94,7 @@ final class ServerMethods {
     private final Map<ServiceId, Unary<?, ?>> unary = new HashMap<>();
     private final Map<ServiceId, Streaming<?, ?>> streaming = new HashMap<>();
     private final Set<String> services = new HashSet<>(CLOSED.keySet());
+    private final Set<ServiceId> closedHere = new HashSet<>();
 
     /** One argument, one result. */
     record Unary<A, R>(RpcMethod<A, R> method, Function<A, CompletionStage<R>> body) {}
@@ -105,6 +106,14 @@ final class ServerMethods {
         ofCluster(parts);
         ofPins(parts);
         ofNode(parts);
+    }
+
+    /** Closes a method to all callers. Must be called before the first call is served. */
+    void close(RpcMethod<?, ?> method) {
+        ServiceId id = ServiceId.of(method);
+        unary.remove(id);
+        streaming.remove(id);
+        closedHere.add(id);
     }
 
     private void ofCluster(Parts parts) {
@@ -178,7 +187,8 @@ final class ServerMethods {
     }
 
     boolean isClosed(ServiceId id) {
-        return CLOSED.getOrDefault(id.service(), List.of()).contains(id.method());
+        return closedHere.contains(id)
+                || CLOSED.getOrDefault(id.service(), List.of()).contains(id.method());
     }
 
     boolean isService(String name) {

@@ -98,6 +98,7 @@ class FollowTest {
                         "rm",
                         cid);
                 assertThat(refused.out()).contains("this peer is configured to be in follower mode");
+                assertOnlyTheVolunteerCollectsGarbage(peer, socket, running);
                 running.kill();
             }
 
@@ -117,11 +118,46 @@ class FollowTest {
         }
     }
 
+    private void assertOnlyTheVolunteerCollectsGarbage(TestPeer owner, Path socket, ForeignProcess running)
+            throws IOException {
+        String host = "/unix" + socket;
+        String follower = new ObjectMapper()
+                .readTree(Program.ours(Map.of(), folder, "ipfs-cluster-ctl", "--host", host, "--enc", "json", "id")
+                        .expectSuccess())
+                .path("id")
+                .asText();
+        Await.until(
+                "the owner knows the follower",
+                LIMIT,
+                () -> owner.ctl("peers", "ls").out().lines().anyMatch(line -> line.startsWith(follower))
+                        ? ""
+                        : "not yet",
+                running::log);
+
+        assertThat(owner.ctl("--enc", "json", "ipfs", "gc").expectSuccess())
+                .contains(owner.id())
+                .doesNotContain(follower);
+        assertThat(Program.ours(
+                                Map.of(),
+                                folder,
+                                "ipfs-cluster-ctl",
+                                "--host",
+                                host,
+                                "--enc",
+                                "json",
+                                "ipfs",
+                                "gc",
+                                "--local")
+                        .expectSuccess())
+                .contains(follower);
+    }
+
     /** What those who run a cluster publish: how to reach it, whom to trust, and nothing of their own machine. */
     private static String template(TestPeer peer) throws IOException {
         ObjectMapper json = new ObjectMapper();
         ObjectNode template = json.createObjectNode();
         ObjectNode cluster = template.putObject("cluster").put("secret", TestCluster.SECRET);
+        cluster.put("monitor_ping_interval", "1s");
         cluster.putArray("listen_multiaddress").add("/ip4/127.0.0.1/tcp/0");
         cluster.putArray("peer_addresses").add(peer.clusterAddress());
         template.putObject("consensus")
