@@ -14,7 +14,6 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,8 @@ import org.pinion.ipld.multiformats.Multihash;
 
 /** Blocks that are read on their way into a CAR: first those of the path, then those that the scope asks for. One thread. */
 final class CarBlocks implements BlockSource {
-    private static final int SKIP_BYTES = 64 << 10;
+    /** The length of a section and only the first of its bytes. */
+    private static final byte[] TRUNCATED_SECTION = {0x7f, 0x01};
 
     private final BlockSource source;
     private final List<Cid> path = new ArrayList<>();
@@ -66,11 +66,24 @@ final class CarBlocks implements BlockSource {
         }
     }
 
-    /** Writes the archive. */
+    /** Writes the archive. After a failure it ends inside a section, because a CAR that stops between two looks complete. */
     void write(OutputStream to, Cid end, Format format) throws IOException {
         dups = format.dups();
         recording = false;
-        CarWriter out = new CarWriter(to, List.of(end));
+        try {
+            blocks(new CarWriter(to, List.of(end)), end, format);
+        } catch (IOException | RuntimeException failure) {
+            try {
+                to.write(TRUNCATED_SECTION);
+            } catch (IOException | RuntimeException gone) {
+                failure.addSuppressed(gone);
+            }
+            throw failure;
+        }
+        to.flush();
+    }
+
+    private void blocks(CarWriter out, Cid end, Format format) throws IOException {
         for (Cid cid : path) {
             write(out, cid, source.get(cid));
         }
@@ -82,7 +95,6 @@ final class CarBlocks implements BlockSource {
             }
             default -> new DagWalk(source, new Seen(), dups).run(end, (cid, data) -> write(out, cid, data));
         }
-        to.flush();
     }
 
     private void entity(Cid end, Format format) throws IOException {
@@ -90,32 +102,16 @@ final class CarBlocks implements BlockSource {
             get(end);
             return;
         }
-        UnixFsReader plain = new UnixFsReader(source);
-        UnixFsStat stat = plain.stat(end);
-        UnixFsReader reader = new UnixFsReader(this);
-        if (stat.type() == UnixFsType.DIRECTORY || stat.type() == UnixFsType.HAMT_SHARD) {
-            reader.forEachEntry(end, entry -> {});
-        } else if (stat.type() == UnixFsType.SYMLINK) {
+        UnixFsStat stat = new UnixFsReader(source).stat(end);
+        if (stat.type() == UnixFsType.HAMT_SHARD) {
+            new EntityWalk(this, dups).shards(end);
+        } else if (stat.type() == UnixFsType.DIRECTORY || stat.type() == UnixFsType.SYMLINK) {
             get(end);
         } else {
             long size = stat.fileBytes();
             long from = Math.max(0, format.from() < 0 ? size + format.from() : format.from());
             long to = Math.min(size - 1, format.to() < 0 ? size - 1 + format.to() : format.to());
-            read(reader, end, from, to - from + 1);
-        }
-    }
-
-    private static void read(UnixFsReader reader, Cid file, long from, long length) throws IOException {
-        byte[] nowhere = new byte[SKIP_BYTES];
-        long left = length;
-        try (InputStream in = reader.open(file, from)) {
-            while (left > 0) {
-                int size = in.read(nowhere, 0, (int) Math.min(nowhere.length, left));
-                if (size < 0) {
-                    return;
-                }
-                left -= size;
-            }
+            new EntityWalk(this, dups).file(end, from, to + 1);
         }
     }
 }

@@ -56,10 +56,12 @@ final class Fetcher implements BlockSource, AutoCloseable {
 
     @Override
     public byte[] get(Cid cid) throws IOException {
+        deadline.step();
+        // Every walk reads its blocks here, so each one ends with its client, also while it writes nothing.
+        deadline.left();
         if (cid.multihash().code() == Multihash.IDENTITY) {
             return cid.multihash().digest();
         }
-        deadline.step();
         boolean inOrder = expected.contains(cid);
         if (inOrder) {
             skipTo(cid);

@@ -195,7 +195,7 @@ public final class GatewayApi implements HttpApi {
     }
 
     private void run(Exchange exchange) throws IOException {
-        KuboCall.Deadline deadline = KuboCall.Deadline.each(PATIENCE, executors);
+        KuboCall.Deadline deadline = KuboCall.Deadline.each(PATIENCE, executors).endingWith(exchange);
         boolean cached = exchange.request().header("cache-control").orElse("").contains("only-if-cached");
         if (RoutingRequest.isMeant(exchange)) {
             RoutingRequest.answer(exchange, node, deadline);

@@ -194,8 +194,8 @@ final class GatewayRequest {
         disposition(true, cid + ".tar");
         exchange.header("X-Content-Type-Options", "nosniff");
         if (!isHead()) {
-            try (Tar tar = new Tar(new BufferedOutputStream(new Reply.Body(exchange), BUFFER_BYTES), now)) {
-                GetCommand.tree(reader, cid, cid.toString(), tar, 0);
+            try (OutputStream out = new BufferedOutputStream(new Reply.Body(exchange), BUFFER_BYTES)) {
+                GetCommand.archive(reader, cid, cid.toString(), out, now);
             }
         }
     }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 import org.pinion.ipld.dag.unixfs.DirectoryEntry;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
@@ -53,30 +52,36 @@ final class GetCommand {
             String name = names.isEmpty() ? path.root().toString() : names.get(names.size() - 1);
             long size = folder ? stat.cumulativeBytes() : stat.fileBytes();
             try (OutputStream out = Reply.bytes(call, compress ? "application/gzip" : "application/x-tar", size)) {
-                if (compress && !call.flag("archive", false)) {
-                    try (OutputStream zip = zipped(out, level)) {
+                long now = call.deadline().epochSeconds();
+                if (!compress) {
+                    archive(reader, cid, name, out, now);
+                    return;
+                }
+                try (GzipOutput zip = new GzipOutput(out, level)) {
+                    if (call.flag("archive", false)) {
+                        archive(reader, cid, name, zip, now);
+                    } else {
                         FileCommands.copy(reader, cid, 0, FileCommands.fileBytes(stat), zip);
                     }
-                } else {
-                    try (Tar tar = new Tar(
-                            compress ? zipped(out, level) : out, call.deadline().epochSeconds())) {
-                        tree(reader, cid, name, tar, 0);
-                    }
+                    zip.finish();
                 }
             }
         }
     }
 
-    private static OutputStream zipped(OutputStream out, int level) throws IOException {
-        return new GZIPOutputStream(out, FileCommands.COPY_BYTES) {
-            {
-                def.setLevel(level);
-            }
-        };
+    /**
+     * Writes a file, or a folder and everything below it, as a tar archive.
+     *
+     * @param now seconds since 1970, for entries without a time
+     */
+    static void archive(UnixFsReader reader, Cid cid, String name, OutputStream out, long now) throws IOException {
+        try (Tar tar = new Tar(out, now)) {
+            tree(reader, cid, name, tar, 0);
+            tar.finish();
+        }
     }
 
-    /** Writes a file or a folder and all below it. */
-    static void tree(UnixFsReader reader, Cid cid, String name, Tar tar, int depth) throws IOException {
+    private static void tree(UnixFsReader reader, Cid cid, String name, Tar tar, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
             throw new KuboException("directory " + name + " is deeper than " + MAX_DEPTH + " levels");
         }

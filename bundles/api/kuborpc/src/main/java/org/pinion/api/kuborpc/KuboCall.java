@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.CidText;
@@ -67,7 +68,7 @@ final class KuboCall {
         this.given = given;
         this.query = Stream.concat(given.stream(), exchange.request().query().getOrDefault("arg", List.of()).stream())
                 .toList();
-        this.deadline = Deadline.of(option("timeout", ""), executors);
+        this.deadline = Deadline.of(option("timeout", ""), executors).endingWith(exchange);
     }
 
     Exchange exchange() {
@@ -190,6 +191,8 @@ final class KuboCall {
         if (!isMultipart()) {
             throw new UsageException("file argument '" + argument + "' is required");
         }
+        // Reading an upload detects a disconnect, and a second reader of the socket would compete with it.
+        deadline.unwatched = null;
         return new MultipartReader(
                 exchange.body(), exchange.request().header("content-type").orElse(""));
     }
@@ -204,9 +207,11 @@ final class KuboCall {
         return bytes;
     }
 
-    /** Until when the client waits. */
+    /** Until when the client waits: until its timeout, or until it disconnects. */
     static final class Deadline {
         private static final Duration LONGEST = Duration.ofDays(365);
+        /** How often a waiting request checks for its client. Shorter requests never pay for watching the socket. */
+        private static final long CLIENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
         private final Executors executors;
         private final boolean given;
@@ -214,6 +219,9 @@ final class KuboCall {
         private final long stepNanos;
 
         private long endNanos;
+        private @Nullable Exchange unwatched;
+        private long watchFromNanos;
+        private volatile boolean abandoned;
 
         private Deadline(Executors executors, long endNanos, boolean given, long stepNanos) {
             this.executors = executors;
@@ -240,6 +248,13 @@ final class KuboCall {
             return new Deadline(executors, executors.nanoTime() + time.toNanos(), true, time.toNanos());
         }
 
+        /** Makes this deadline expire when the client of an exchange disconnects or the server stops. */
+        Deadline endingWith(Exchange exchange) {
+            unwatched = exchange;
+            watchFromNanos = executors.nanoTime() + CLIENT_CHECK_NANOS;
+            return this;
+        }
+
         /** Another step begins. */
         void step() {
             if (stepNanos > 0) {
@@ -249,11 +264,25 @@ final class KuboCall {
 
         /** Nanoseconds that are left; fails when there are none. */
         long left() {
-            long left = endNanos - executors.nanoTime();
+            long now = executors.nanoTime();
+            Exchange exchange = unwatched;
+            if (exchange != null && now - watchFromNanos >= 0) {
+                unwatched = null;
+                exchange.onStop(() -> abandoned = true);
+            }
+            if (abandoned) {
+                throw KuboException.cancelled();
+            }
+            long left = endNanos - now;
             if (given && left <= 0) {
                 throw KuboException.tooLate();
             }
             return left;
+        }
+
+        /** Nanoseconds for which a caller may block before it asks again; fails like {@link #left}. */
+        long nextWaitNanos() {
+            return Math.min(left(), CLIENT_CHECK_NANOS);
         }
 
         long now() {

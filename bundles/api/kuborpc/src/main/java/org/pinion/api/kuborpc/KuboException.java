@@ -31,6 +31,11 @@ final class KuboException extends RuntimeException {
         return new KuboException(TOO_LATE);
     }
 
+    /** The client has disconnected, or the server is stopping. */
+    static KuboException cancelled() {
+        return new KuboException("context canceled");
+    }
+
     boolean isTooLate() {
         return TOO_LATE.equals(getMessage());
     }

@@ -100,12 +100,18 @@ public final class Node {
     /** Waits for a result as long as the client does; what is not waited for any more is cancelled. */
     static <T> T await(CompletableFuture<T> future, KuboCall.Deadline deadline) {
         try {
-            return future.get(deadline.left(), TimeUnit.NANOSECONDS);
+            while (true) {
+                try {
+                    return future.get(deadline.nextWaitNanos(), TimeUnit.NANOSECONDS);
+                } catch (TimeoutException notYet) {
+                    continue;
+                }
+            }
         } catch (ExecutionException e) {
             throw ClusterException.of(e);
-        } catch (TimeoutException | KuboException e) {
+        } catch (KuboException over) {
             future.cancel(false);
-            throw KuboException.tooLate();
+            throw over;
         } catch (InterruptedException e) {
             future.cancel(false);
             Thread.currentThread().interrupt();

@@ -47,10 +47,10 @@ final class ProviderSearch implements AutoCloseable {
     @Nullable
     Provider next(KuboCall.Deadline deadline) {
         try {
-            Optional<Provider> next = found.poll(deadline.left(), TimeUnit.NANOSECONDS);
-            if (next == null) {
-                throw KuboException.tooLate();
-            }
+            Optional<Provider> next;
+            do {
+                next = found.poll(deadline.nextWaitNanos(), TimeUnit.NANOSECONDS);
+            } while (next == null);
             if (next.isEmpty()) {
                 Node.await(search, deadline);
             }

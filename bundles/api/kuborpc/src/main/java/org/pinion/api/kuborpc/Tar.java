@@ -20,7 +20,10 @@ import java.util.Arrays;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 
-/** Writes a tar archive; long names get a pax header. An archive that is closed before its end is cut. For one thread. */
+/**
+ * Writes a tar archive; long names get a pax header. An archive that is closed without {@link #finish} is truncated, so
+ * that every reader reports an error. For one thread.
+ */
 final class Tar implements AutoCloseable {
     private static final int BLOCK_BYTES = 512;
     private static final int MAX_NAME_BYTES = 100;
@@ -29,6 +32,7 @@ final class Tar implements AutoCloseable {
     private final OutputStream out;
     private final long now;
     private boolean complete = true;
+    private boolean finished;
 
     /** @param now seconds since 1970: the time of what tells none */
     Tar(OutputStream out, long now) {
@@ -160,11 +164,18 @@ final class Tar implements AutoCloseable {
         }
     }
 
+    /** Writes the end marker, after the last entry. */
+    void finish() throws IOException {
+        finished = true;
+        out.write(new byte[2 * BLOCK_BYTES]);
+    }
+
+    /** Leaves the stream open. */
     @Override
     public void close() throws IOException {
-        if (complete) {
-            out.write(new byte[2 * BLOCK_BYTES]);
+        if (complete && !finished) {
+            // Readers accept an archive that stops between two entries, but not a header without its content.
+            header("PaxHeaders.0/incomplete", 'x', BLOCK_BYTES, "", new Attributes(0, 0));
         }
-        out.close();
     }
 }

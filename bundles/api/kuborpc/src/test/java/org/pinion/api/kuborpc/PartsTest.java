@@ -178,6 +178,7 @@ class PartsTest {
             tar.file("x".repeat(200), 1, new UnixFsStat(UnixFsType.FILE, 1, 1, 0, 0640, new UnixFsNode.Mtime(-5, 0)));
             tar.content().write('y');
             tar.endFile(1);
+            tar.finish();
         }
         String text = bytes.toString(StandardCharsets.ISO_8859_1);
         assertThat(text)

@@ -1,0 +1,36 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.kuborpc;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * A gzip stream whose trailer is written only by {@link #finish}. The JDK's stream also writes it in {@code close}, which
+ * makes the output of a failed copy look complete. For one thread.
+ */
+final class GzipOutput extends GZIPOutputStream {
+    /** @param level as for {@link java.util.zip.Deflater#setLevel} */
+    GzipOutput(OutputStream out, int level) throws IOException {
+        super(out, FileCommands.COPY_BYTES);
+        def.setLevel(level);
+    }
+
+    /** Releases the compressor and leaves the underlying stream open. */
+    @Override
+    public void close() {
+        def.end();
+    }
+}
