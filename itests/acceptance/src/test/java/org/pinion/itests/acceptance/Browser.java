@@ -56,8 +56,8 @@ final class Browser implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Starts one that keeps everything in {@code folder}. */
-    Browser(Path folder) {
+    /** Starts one that keeps everything in {@code folder}, with further command-line switches. */
+    Browser(Path folder, String... switches) {
         downloads = folder.resolve("downloads");
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.ALL);
@@ -75,6 +75,7 @@ final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--window-size=1360,900",
                 "--user-data-dir=" + folder.resolve("profile"));
+        options.addArguments(switches);
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox"); // Chromium does not start as root otherwise
         }
@@ -92,7 +93,12 @@ final class Browser implements AutoCloseable {
 
     /** Opens the console of the peer at a port, in a new tab that knows nothing of earlier ones. */
     void open(int port, String view) {
-        console = "http://127.0.0.1:" + port + "/ui";
+        open("http://127.0.0.1:" + port, view);
+    }
+
+    /** The same for the REST API at a URL without a slash at its end. */
+    void open(String api, String view) {
+        console = api + "/ui";
         driver.get("about:blank");
         show(view);
     }

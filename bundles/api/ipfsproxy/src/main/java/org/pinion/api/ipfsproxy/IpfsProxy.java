@@ -59,9 +59,12 @@ public final class IpfsProxy implements HttpApi {
     /** They are for the next hop only. */
     private static final Set<String> REFUSED = Set.of("CONNECT", "TRACE");
 
+    private static final Set<String> READING = Set.of(PREFIX + "pin/ls", PREFIX + "repo/stat");
+
     private final HttpSettings settings;
     private final Node node;
     private final NodeHeaders headers;
+    private final NodeOriginPolicy origins;
     private final Parts parts;
     private final PinCalls pins;
     private final PinListing listing;
@@ -81,6 +84,7 @@ public final class IpfsProxy implements HttpApi {
         this.settings = reader.read(PID, ProxySettings.listeners(section));
         this.node = new Node(own.node(), System.getenv());
         this.headers = new NodeHeaders(node, own, executors.clock());
+        this.origins = new NodeOriginPolicy(node);
         this.parts = new Parts(context);
         this.pins = new PinCalls(parts);
         this.listing = new PinListing(parts);
@@ -151,7 +155,20 @@ public final class IpfsProxy implements HttpApi {
         Command command = METHODS.contains(request.method()) && request.path().startsWith(PREFIX)
                 ? command(exchange, request.path().substring(PREFIX.length()))
                 : null;
-        return command == null ? pass(exchange) : answer(exchange, command);
+        if (command == null) {
+            return pass(exchange);
+        }
+        Optional<String> refusal = isPlainRead(request) ? Optional.empty() : origins.refusal(request);
+        if (refusal.isPresent()) {
+            exchange.header("Content-Type", "application/json");
+            return Replies.error(exchange, ErrorCode.FORBIDDEN.httpStatus(), refusal.get());
+        }
+        return answer(exchange, command);
+    }
+
+    /** A listing opened in a browser's address bar changes nothing, and no script can read it. */
+    private static boolean isPlainRead(Exchange.Request request) {
+        return request.header("origin").isEmpty() && READING.contains(request.path());
     }
 
     /** The cluster's command of that name; null = it is the IPFS node's. */

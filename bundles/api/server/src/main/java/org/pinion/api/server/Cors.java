@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpSettings;
 
@@ -51,8 +52,10 @@ final class Cors {
                 : rules.allowedHeaders().stream()
                         .map(name -> name.toLowerCase(Locale.ROOT))
                         .toList();
+        // A section without CORS keys allows any origin, which must not include POST unless the operator names it.
+        List<String> defaultMethods = anyOrigin ? List.copyOf(READING) : DEFAULT_METHODS;
         this.methods = rules.allowedMethods().isEmpty()
-                ? DEFAULT_METHODS
+                ? defaultMethods
                 : rules.allowedMethods().stream()
                         .map(name -> name.toUpperCase(Locale.ROOT))
                         .toList();
@@ -111,8 +114,11 @@ final class Cors {
      */
     @Nullable
     String obstacle(Exchange.Request request) {
-        String origin = request.header("origin").orElse("");
-        if (READING.contains(request.method()) || origin.isEmpty() || isOwn(origin, request)) {
+        if (READING.contains(request.method())) {
+            return null;
+        }
+        String origin = CrossSiteGuard.foreignOrigin(request).orElse(null);
+        if (origin == null) {
             return null;
         }
         boolean authorized = request.header("authorization").isEmpty() || credentials || allowsHeaders("authorization");
@@ -120,18 +126,6 @@ final class Cors {
                 ? null
                 : "pages of " + origin + " may not send " + request.method()
                         + " here; cors_allowed_origins, _methods and _headers say who may";
-    }
-
-    /** Whether a page is of the very host and port that it asks; the browser knows it also when a proxy changed the host. */
-    private static boolean isOwn(String origin, Exchange.Request request) {
-        if (request.header("sec-fetch-site").filter("same-origin"::equals).isPresent()) {
-            return true;
-        }
-        String host = request.header("host").orElse("");
-        int scheme = origin.indexOf("://");
-        return scheme > 0
-                && !host.isEmpty()
-                && origin.substring(scheme + "://".length()).equalsIgnoreCase(host);
     }
 
     private boolean allowsOrigin(String origin) {
@@ -154,11 +148,12 @@ final class Cors {
     }
 
     private boolean allowsHeaders(String wanted) {
-        if (anyHeader || wanted.isBlank()) {
+        if (wanted.isBlank()) {
             return true;
         }
         for (String name : wanted.split(",")) {
-            if (!headers.contains(name.strip().toLowerCase(Locale.ROOT))) {
+            String header = name.strip().toLowerCase(Locale.ROOT);
+            if (CrossSiteGuard.isReserved(header) || !(anyHeader || headers.contains(header))) {
                 return false;
             }
         }

@@ -17,6 +17,8 @@
 const ROOT = new URL('..', import.meta.url);
 const KEPT = 'pinion.session';
 const TOKEN_HOURS = 12;
+/* Pages of other origins cannot send this header, so it identifies the console behind a proxy that rewrites Host. */
+const SAME_ORIGIN = {'X-Pinion-Same-Origin': '1'};
 
 /* The browser's own credentials are never sent: who signs in does it here, and can sign out. The session ends with the tab. */
 let session = read();
@@ -107,7 +109,7 @@ async function failure(response) {
 export async function enter(name, password) {
   const authorization = basic(name, password);
   const response = await fetch(address('token', {'expire-in': `${TOKEN_HOURS}h`}), {
-    method: 'POST', credentials: 'omit', headers: {Authorization: authorization},
+    method: 'POST', credentials: 'omit', headers: {...SAME_ORIGIN, Authorization: authorization},
   });
   if (response.ok) {
     keep({user: name, authorization: `Bearer ${(await response.json()).token}`});
@@ -136,7 +138,7 @@ async function renew() {
 }
 
 export function headers(more) {
-  return session ? {Authorization: session.authorization, ...more} : {...more};
+  return {...SAME_ORIGIN, ...(session && {Authorization: session.authorization}), ...more};
 }
 
 /** Asks people to sign in, once for all requests that need it. */
