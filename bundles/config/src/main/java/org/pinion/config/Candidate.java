@@ -161,7 +161,7 @@ record Candidate(Document document, Loaded loaded, Map<String, Values> wanted, S
         for (Key key : section.keys()) {
             if (!Objects.equals(old.get(key.path()), fresh.get(key.path()))) {
                 String what = key.secret()
-                        ? ": changed"
+                        ? fresh.get(key.path()) == null ? ": removed" : ": changed"
                         : ": " + text(key, old.get(key.path())) + " -> " + text(key, fresh.get(key.path()));
                 changes.add(new Change(label + "." + key.path(), what, key.applies()));
             }

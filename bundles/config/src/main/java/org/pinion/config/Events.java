@@ -14,6 +14,7 @@
 package org.pinion.config;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +30,12 @@ final class Events {
         LOG.error("error loading configurations: {}", fault);
     }
 
-    void reloaded() {
-        LOG.info("configuration read again");
+    void reloaded(List<String> unsaved) {
+        LOG.info("configuration read again{}", unsaved.isEmpty() ? "" : "; unsaved changes kept: " + unsaved);
+    }
+
+    void unauthenticated(UnauthenticatedListeners.Finding finding) {
+        LOG.warn("{}", finding.line());
     }
 
     void note(String note) {

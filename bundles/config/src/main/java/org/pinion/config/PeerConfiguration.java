@@ -32,6 +32,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
@@ -92,6 +93,7 @@ public final class PeerConfiguration {
         registrations.add(
                 context.registerService(SynchronousConfigurationListener.class, new LiveCheck(started), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
+        registrations.add(context.registerService(ConfigReset.class, started, null));
         Hashtable<String, Object> onReload = new Hashtable<>(Map.of("pinion.signal", "USR1"));
         registrations.add(context.registerService(Runnable.class, started::reloadBySignal, onReload));
     }

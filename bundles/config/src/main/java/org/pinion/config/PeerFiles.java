@@ -64,6 +64,9 @@ public final class PeerFiles implements ConfigFiles {
             }
         }
         boolean isFine = loaded.faults().isEmpty();
+        if (isFine && flags.containsKey(DaemonFlags.DAEMON)) {
+            UnauthenticatedListeners.of(loaded, selection).forEach(finding -> notes.add("warning: " + finding.line()));
+        }
         return new Reading(
                 loaded.faults(), notes, selection.listeners(), isFine ? store : Optional.empty(), selection.needed());
     }

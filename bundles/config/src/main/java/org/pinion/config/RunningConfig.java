@@ -29,16 +29,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.config.Candidate.Change;
 import org.pinion.config.Key.Applies;
+import org.pinion.config.UnauthenticatedListeners.Finding;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.LiveConfig;
 
 /**
  * What runs, and how it changes: each change becomes a whole document that is checked like a file before any component hears
  * of it. Any thread; one change at a time.
  */
-final class RunningConfig implements LiveConfig {
+final class RunningConfig implements LiveConfig, ConfigReset {
     private static final String API = "api.";
     /** How long an answer waits for an API's listeners. */
     private static final Duration OPENING = Duration.ofSeconds(2);
@@ -85,6 +87,13 @@ final class RunningConfig implements LiveConfig {
     /** Publishes what the peer starts with. */
     synchronized void start() throws IOException {
         publish(running);
+        unauthenticated().forEach(events::unauthenticated);
+    }
+
+    /** The listeners that accept writes without authentication now; never blocks. */
+    List<Finding> unauthenticated() {
+        Candidate now = running;
+        return UnauthenticatedListeners.of(now.loaded(), now.selection());
     }
 
     private Candidate candidate(Document document) {
@@ -112,8 +121,10 @@ final class RunningConfig implements LiveConfig {
         } catch (IOException e) {
             throw new ClusterException(ErrorCode.INTERNAL, "configurations cannot be changed: " + e.getMessage(), e);
         }
+        List<Finding> wereOpen = unauthenticated();
         running = next;
         changes.forEach(change -> events.changed(change.line()));
+        unauthenticated().stream().filter(open -> !wereOpen.contains(open)).forEach(events::unauthenticated);
         return changes;
     }
 
@@ -188,20 +199,39 @@ final class RunningConfig implements LiveConfig {
     }
 
     @Override
-    public synchronized List<String> reload() {
+    public List<String> reload() {
+        return reload(true);
+    }
+
+    @Override
+    public List<String> reset() {
+        return reload(false);
+    }
+
+    private synchronized List<String> reload(boolean keepUnsaved) {
         Loaded loaded = Loaded.of(folder, environment, flags);
         Map<String, @Nullable Object> read = Document.copyOf(loaded.json()).json();
+        UnsavedChanges unsaved =
+                new UnsavedChanges(file, keepUnsaved ? running.document().json() : file, read);
+        if (loaded.faults().isEmpty()) {
+            loaded = loaded.with(new ServiceFile.Raw(unsaved.merged(), loaded.origin()));
+            loaded.faults().addAll(unsaved.conflicts(loaded.origin()));
+        }
         Candidate next = running.next(loaded, flags);
         loaded.notes().forEach(events::note);
         if (!next.faults().isEmpty()) {
             next.faults().forEach(events::refused);
             throw bad(next.faults());
         }
-        List<Change> changes = accept(next);
+        List<String> lines = new ArrayList<>();
+        accept(next).forEach(change -> lines.add(change.line()));
         file = read;
-        parked.clear();
-        events.reloaded();
-        return changes.stream().map(Change::line).toList();
+        if (unsaved.kept().isEmpty()) {
+            parked.clear();
+        }
+        unsaved.kept().forEach(key -> lines.add(key + ": unsaved change kept"));
+        events.reloaded(unsaved.kept());
+        return lines;
     }
 
     /** What the signal does: the log has the faults, nobody waits for them. */
@@ -225,7 +255,7 @@ final class RunningConfig implements LiveConfig {
         }
         if (!raw.json().equals(file)) {
             throw bad(path + " was changed since it was read: take its changes with cluster:config-reload first,"
-                    + " which gives up what was changed since and not saved");
+                    + " which keeps the unsaved ones");
         }
         Map<String, @Nullable Object> wanted = running.document().json();
         if (!wanted.equals(file)) {

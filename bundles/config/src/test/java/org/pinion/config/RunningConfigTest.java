@@ -294,6 +294,53 @@ class RunningConfigTest {
     }
 
     @Test
+    void aReloadKeepsUnsavedChangesAndASaveThenWritesBoth() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        RunningConfig running = start(peer);
+        running.set("api.restapi.basic_auth_credentials", "{\"u\":\"c0ffee\"}");
+        running.swap("pintracker", "map");
+        peer.set("api/restapi/cors_max_age", "\"1m\"");
+
+        assertThat(running.reload())
+                .containsExactlyInAnyOrder(
+                        "api.restapi.cors_max_age: \"0s\" -> \"1m0s\", applied at once",
+                        "api.restapi.basic_auth_credentials: unsaved change kept",
+                        "pin_tracker.stateless: unsaved change kept",
+                        "pin_tracker.maptracker: unsaved change kept");
+        assertThat(secrets.value(REST, "basic_auth_credentials")).isPresent();
+        assertThat(framework.configurations()).containsKey(MAP).doesNotContainKey(STATELESS);
+
+        running.save();
+        assertThat(file()).contains("c0ffee", "\"cors_max_age\": \"1m\"", "maptracker");
+        assertThat(running.reload()).isEmpty();
+    }
+
+    @Test
+    void aReloadIsRefusedWhileTheFileContradictsAnUnsavedChange() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        RunningConfig running = start(peer);
+        running.set("api.restapi.basic_auth_credentials", "{\"u\":\"c0ffee\"}");
+        running.set("pin_tracker.stateless.concurrent_pins", "33");
+        framework.changes().clear();
+        peer.set("api/restapi/basic_auth_credentials", "{\"other\":\"tea\"}")
+                .set("pin_tracker/stateless/concurrent_pins", "33");
+
+        assertThatThrownBy(running::reload)
+                .hasMessageContaining("api.restapi.basic_auth_credentials was edited")
+                .hasMessageNotContainingAny("c0ffee", "tea", "concurrent_pins");
+        running.reloadBySignal();
+        assertThat(framework.changes()).isEmpty();
+
+        peer.set("api/restapi/basic_auth_credentials", "null")
+                .set("api/restapi/http_listen_multiaddress", "\"/ip4/0.0.0.0/tcp/9094\"");
+        assertThat(running.reset()).contains("api.restapi.basic_auth_credentials: removed, applied at once");
+        assertThat(running.unauthenticated())
+                .extracting(UnauthenticatedListeners.Finding::place)
+                .containsExactly("api.restapi at /ip4/0.0.0.0/tcp/9094");
+        assertThat(secrets.value(REST, "basic_auth_credentials")).isEmpty();
+    }
+
+    @Test
     void anAddressThatCannotBeOpenedIsRefusedAndTheOldOneStays() throws Exception {
         PeerDir peer = PeerDir.fresh(dir);
         RunningConfig running = start(peer);

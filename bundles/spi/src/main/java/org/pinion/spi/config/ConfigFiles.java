@@ -110,7 +110,8 @@ public interface ConfigFiles {
      * What the files say.
      *
      * @param faults every fault, one line each; empty = fine
-     * @param notes what is accepted but has no effect, one line each, for example unknown keys
+     * @param notes what is accepted but has no effect, one line each, for example unknown keys; for a daemon also
+     *     what is accepted but unsafe, in lines that begin with {@code warning:}
      * @param listeners where a daemon would listen, without sections that have faults
      * @param store the datastore of a crdt peer; empty when there is none or there are faults
      * @param components PIDs of the components without which a peer does not start, by the names of their sections

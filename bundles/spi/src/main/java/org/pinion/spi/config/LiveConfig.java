@@ -56,10 +56,11 @@ public interface LiveConfig {
     String set(String key, String value);
 
     /**
-     * Reads service.json again and applies what differs.
+     * Reads service.json again and applies what was edited in it. Unsaved changes are kept; {@link ConfigReset} discards them.
      *
-     * @return what was changed, one line each; empty = nothing differs
-     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} with all faults, one line each; nothing is changed then
+     * @return what was changed and which unsaved changes were kept, one line each; empty = nothing differs
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} with all faults, or with the keys that have an unsaved
+     *     change and were also edited in the file, one line each; nothing is changed then
      */
     List<String> reload();
 

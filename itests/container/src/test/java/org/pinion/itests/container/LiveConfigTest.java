@@ -252,7 +252,7 @@ class LiveConfigTest {
         assertThat(done("cluster:config-set cluster.secret " + "cd".repeat(32)))
                 .contains("cluster.secret: changed, needs a restart of the peer")
                 .doesNotContain("cdcd");
-        done("cluster:config-reload"); // gives it up again
+        done("cluster:config-reload --discard");
         Program.Result environment = shell("cluster:config-set cluster.peername alice");
         assertThat(environment.exitCode()).isEqualTo(1);
         assertThat(environment.err() + environment.out()).contains("CLUSTER_PEERNAME decides");

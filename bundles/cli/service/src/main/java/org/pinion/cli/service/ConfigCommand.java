@@ -86,6 +86,7 @@ final class ConfigCommand {
             description = {
                 "Prints every fault, also addresses that cannot be listened on, and what is accepted but has no"
                         + " effect.",
+                "Warns of listeners that accept writes without authentication.",
                 "Exits with 1 if there are faults."
             })
     static final class Check implements Callable<Integer> {
@@ -112,7 +113,9 @@ final class ConfigCommand {
             });
             faults.forEach(fault -> out.println("error: " + fault));
             if (faults.isEmpty()) {
-                out.println(folder.resolve("service.json") + " can be used.");
+                boolean warned = reading.notes().stream().anyMatch(note -> note.startsWith("warning:"));
+                out.println(folder.resolve("service.json")
+                        + (warned ? " is valid, but see the warnings above." : " can be used."));
             }
             return faults.isEmpty() ? 0 : 1;
         }

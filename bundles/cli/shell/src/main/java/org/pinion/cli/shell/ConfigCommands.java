@@ -23,7 +23,9 @@ import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.Source;
+import org.pinion.client.command.Option;
 import org.pinion.spi.cluster.Components;
+import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.LiveConfig;
 
 /** What the peer is made of, and how it is set. */
@@ -105,13 +107,20 @@ final class ConfigCommands {
                         List.of(),
                         "Read service.json again and apply what differs",
                         """
-                        As SIGUSR1 does. The file is checked whole: with any fault nothing changes. Prints what was changed, \
-                        one line each.
+                        As SIGUSR1 does. The file is checked whole: with any fault nothing changes. Unsaved changes are kept, \
+                        and the reload is refused if the file changes one of their keys to something else. Prints what was \
+                        changed and what was kept, one line each.
                         """,
                         List.of(Example.of("{}", "reads service.json again and applies what differs")),
-                        List.of(),
-                        call -> call.print(TextRenderer.lines(
-                                call.service(LiveConfig.class).reload()))));
+                        List.of(Option.flag("discard the changes that were not saved", "discard")),
+                        ConfigCommands::reload));
+    }
+
+    private static void reload(ShellCall call) {
+        call.print(TextRenderer.lines(
+                call.flag("discard")
+                        ? call.service(ConfigReset.class).reset()
+                        : call.service(LiveConfig.class).reload()));
     }
 
     private static void set(ShellCall call) {
