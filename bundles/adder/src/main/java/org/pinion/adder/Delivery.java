@@ -63,6 +63,7 @@ final class Delivery implements BlockSink, AutoCloseable {
     private @Nullable Iterator<PeerId> others;
     private @Nullable Cid last;
     private @Nullable Cid lastButOne;
+    private @Nullable NodeWithMeta lastBlock;
     private boolean finished;
 
     /**
@@ -95,6 +96,7 @@ final class Delivery implements BlockSink, AutoCloseable {
             begin(cid);
         }
         NodeWithMeta node = new NodeWithMeta(block.data(), cid, cumulativeBytes);
+        lastBlock = node;
         try {
             if (kept != null && keptBytes > 0 && keptBytes + block.data().length > MAX_KEPT_BYTES) {
                 settle(kept);
@@ -194,6 +196,29 @@ final class Delivery implements BlockSink, AutoCloseable {
         return null;
     }
 
+    /**
+     * The best unused peer that stores a block now; null when there is none. The ranking comes from metrics, which stay valid
+     * for a while after a peer has died.
+     */
+    private @Nullable PeerId nextResponsive() {
+        NodeWithMeta probe = Objects.requireNonNull(lastBlock);
+        for (PeerId next = nextBest(); next != null; next = nextBest()) {
+            Copy copy = new Copy(next, opener);
+            try {
+                copy.put(probe);
+                copy.end();
+                copy.await();
+            } catch (InterruptedException e) {
+                copy.abort();
+                throw interrupted(e);
+            }
+            if (copy.failure() == null) {
+                return next;
+            }
+        }
+        return null;
+    }
+
     private boolean nobodyIsLeft() {
         return !copies.isEmpty() && copies.stream().allMatch(copy -> copy.failure() != null);
     }
@@ -227,7 +252,7 @@ final class Delivery implements BlockSink, AutoCloseable {
         }
         if (!nobodyIsLeft()) {
             allocations.replaceAll(peer -> {
-                PeerId next = failures.containsKey(peer) ? nextBest() : null;
+                PeerId next = failures.containsKey(peer) ? nextResponsive() : null;
                 if (next == null) {
                     return peer;
                 }

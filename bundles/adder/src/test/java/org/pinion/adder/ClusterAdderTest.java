@@ -234,11 +234,13 @@ class ClusterAdderTest {
     }
 
     @Test
-    void aPeerThatFailsLaterIsNotCountedAndAnotherOneFetchesItsCopy() throws Exception {
+    void aPeerThatFailsLaterIsNotCountedAndALiveOneFetchesItsCopy() throws Exception {
         PeerId third = PeerId.of(PrivateKey.generate(KeyType.ED25519));
         cluster.store(cluster.self).room = 25;
         cluster.store(cluster.other);
-        cluster.ranking = List.of(cluster.self, cluster.other, third);
+        cluster.store(third);
+        PeerId dead = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+        cluster.ranking = List.of(cluster.self, cluster.other, dead, third);
 
         add(new Source().file("f", Source.content("f", 9_000_000)));
 
