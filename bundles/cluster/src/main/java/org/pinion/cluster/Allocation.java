@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -125,6 +126,24 @@ final class Allocation {
         List<PeerId> result = new ArrayList<>(valid);
         result.addAll(ranked.subList(0, Math.min(wanted, ranked.size())));
         return List.copyOf(result);
+    }
+
+    /**
+     * The allocations after a holder has gone: all of {@code request.current()}, and as many peers with free space as bring
+     * the pin to its maximum and its live holders to its minimum. Never fails, so the result may be below the minimum.
+     */
+    static List<PeerId> refill(Request request, Function<AllocationRequest, List<PeerId>> rank) {
+        List<PeerId> valid =
+                request.current.stream().filter(request.metrics::containsKey).toList();
+        int wanted = Math.max(request.min - valid.size(), request.max - request.current.size());
+        Map<PeerId, Map<String, Metric>> candidates = new LinkedHashMap<>(request.metrics);
+        candidates.keySet().removeIf(peer -> request.current.contains(peer) || request.full.contains(peer));
+        if (wanted <= 0 || candidates.isEmpty()) {
+            return request.current;
+        }
+        List<PeerId> ranked = rank.apply(new AllocationRequest(request.cid, Map.of(), candidates, valid));
+        return Stream.concat(request.current.stream(), ranked.stream().limit(wanted))
+                .toList();
     }
 
     private static ClusterException notEnough(int needed, int wanted, int available) {

@@ -13,7 +13,6 @@
  */
 package org.pinion.cluster;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.Hashtable;
@@ -22,22 +21,20 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.hooks.bundle.EventHook;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.Health;
+import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -48,8 +45,8 @@ import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.StatusListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,18 +64,16 @@ public final class ClusterService {
     static final String READY = "pinion.ready";
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
     private static final int WORKERS = 32;
     private static final int MAX_CALLS = 1024;
 
-    private final PeerId self;
     private final Parts parts;
     private final Informers informers;
-    private final Part<ClusterConfig> config;
-    private final Part<Membership> membership;
     private final BundleContext context;
     private final Workers workers;
     private final Repinner repinner;
+    private final RemovedPeers removedPeers;
+    private final PeerRemover remover;
     private final Upkeep upkeep;
     private final Loops loops;
     private final Introductions introductions;
@@ -106,19 +101,18 @@ public final class ClusterService {
             @Reference ProblemSources sources) {
         this.context = context;
         this.informers = informers;
-        self = secrets.peerId();
         parts = new Parts(context);
         workers = executors.workers("cluster.calls", WORKERS, MAX_CALLS);
-        LocalPeer peer = new LocalPeer(self, executors, workers, parts, informers, sources);
-        config = peer.part(ClusterConfig.class);
-        membership = peer.part(Membership.class);
+        LocalPeer peer = new LocalPeer(secrets.peerId(), executors, workers, parts, informers, sources);
         Known known = new Known(peer);
         pinset = new PinsetService(peer);
         pinset.commits().heardBy(() -> listeners);
         repinner = new Repinner(peer, pinset);
         upkeep = new Upkeep(peer, pinset);
         loops = new Loops(peer, upkeep, this::shutDown);
-        PeersService peers = new PeersService(peer, known, loops, repinner);
+        removedPeers = new RemovedPeers(peer);
+        remover = new PeerRemover(peer, pinset, removedPeers::forget);
+        PeersService peers = new PeersService(peer, known, loops, remover);
         swarms = new Swarms(peer, peers);
         loops.whenJoined(swarms::joined);
         introductions = new Introductions(peer, peers, loops);
@@ -129,6 +123,7 @@ public final class ClusterService {
         health = context.registerService(Health.class, healthService, readyIs(false));
         services.add(context.registerService(Peers.class, peers, null));
         services.add(context.registerService(Pinset.class, pinset, null));
+        registerMoves(peer);
         services.add(context.registerService(PinsetImport.class, new PinImport(peer, pinset), null));
         services.add(context.registerService(PinStatuses.class, new StatusService(peer, pinset, known), null));
         services.add(context.registerService(InformerTrigger.class, loops.measuring(), null));
@@ -156,6 +151,15 @@ public final class ClusterService {
         partsChanged();
     }
 
+    private void registerMoves(LocalPeer peer) {
+        services.add(context.registerService(ReplicaCheck.class, pinset.mover().survey(), null));
+        services.add(
+                context.registerService(PinsetListener.class, pinset.mover().writes(), null));
+        services.add(context.registerService(PeerRemoval.class, remover, null));
+        services.add(context.registerService(
+                EventHook.class, new LeaveOnShutdown(peer, remover, readiness::wasReady), null));
+    }
+
     private void partsChanged() {
         if (closing) {
             return;
@@ -169,6 +173,8 @@ public final class ClusterService {
     private void ready() {
         loops.start();
         swarms.start();
+        removedPeers.start();
+        pinset.mover().pending().resume();
         health.setProperties(readyIs(true));
     }
 
@@ -186,13 +192,12 @@ public final class ClusterService {
         }
     }
 
-    /** Takes the services away, leaves the cluster if that is configured, and stops. */
+    /** Takes the services away and stops. */
     @Deactivate
     void close() {
         closing = true;
         informers.forgetListeners();
         services.forEach(ServiceRegistration::unregister);
-        leave();
         parts.close();
         health.unregister();
         introductions.close();
@@ -203,26 +208,11 @@ public final class ClusterService {
         loops.close();
         upkeep.close();
         repinner.close();
+        remover.close();
+        removedPeers.close();
+        pinset.mover().pending().close();
         pinset.shards().close();
         backups.close();
         workers.close();
-    }
-
-    /** Data stay where they are, whether leaving succeeds or not. */
-    private void leave() {
-        ClusterConfig config = this.config.now();
-        Membership membership = this.membership.now();
-        if (config == null
-                || membership == null
-                || !readiness.wasReady()
-                || !config.settings().leaveOnShutdown()) {
-            return;
-        }
-        ClusterEvents.leaving();
-        try {
-            Waits.await(membership.removePeer(self), LEAVE_TIMEOUT);
-        } catch (ClusterException e) {
-            ClusterEvents.leavingFailed(String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -127,6 +127,7 @@ final class OpenHost {
                 .map(address -> address.withPeerId(host.id()))
                 .toList());
         RoutedHost routed = new RoutedHost(host, keeper::strangers);
+        routed.keptBy(keeper);
         List<ServiceRegistration<?>> services = new ArrayList<>();
         services.add(context.registerService(Host.class, routed, forCluster()));
         services.add(context.registerService(PubSub.class, pubsub, forCluster()));

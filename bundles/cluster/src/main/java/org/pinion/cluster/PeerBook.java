@@ -109,6 +109,10 @@ final class PeerBook {
                 .toList();
     }
 
+    void remove(PeerId peer) {
+        entries.remove(peer);
+    }
+
     boolean contains(PeerId peer) {
         return entries.containsKey(peer);
     }

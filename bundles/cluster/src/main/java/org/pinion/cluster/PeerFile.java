@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Set;
@@ -63,10 +64,17 @@ final class PeerFile {
 
     /** Writes these lines, unless there are none or they are there already; a failure is logged. */
     void write(List<String> lines) {
+        if (!lines.isEmpty()) {
+            replace(lines);
+        }
+    }
+
+    /** As {@link #write}, and no lines empty the file. */
+    void replace(List<String> lines) {
         StringBuilder text = new StringBuilder();
         lines.forEach(line -> text.append(line).append('\n'));
         String now = text.toString();
-        if (now.isEmpty() || now.equals(saved)) {
+        if (now.equals(saved) || now.isEmpty() && saved == null) {
             return;
         }
         try {
@@ -82,7 +90,15 @@ final class PeerFile {
         Path target = Files.exists(file) ? file.toRealPath() : file;
         Path part = target.resolveSibling(target.getFileName() + ".part");
         try {
-            Files.writeString(part, text, StandardCharsets.UTF_8);
+            // Without fsync a power loss can leave the new name with an empty file.
+            Files.writeString(
+                    part,
+                    text,
+                    StandardCharsets.UTF_8,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.SYNC);
             keepPermissions(target, part);
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {

@@ -59,6 +59,7 @@ final class PeerKeeper implements HostListener {
     private static final int MAX_PER_ROUND = 16;
     private static final int MAX_QUEUED = 4096;
     private static final int MAX_SAVED = 20_000;
+    private static final int MAX_REMOVED = 1024;
     private static final String COMPARE = "; compare cluster.secret in service.json of both";
 
     private final Host host;
@@ -75,6 +76,9 @@ final class PeerKeeper implements HostListener {
 
     private final Map<PeerId, Integer> failures = new HashMap<>();
     private final Map<PeerId, String> strangers = new ConcurrentHashMap<>();
+    /** Removed peers that have not joined again, the oldest first. */
+    private final Set<PeerId> removed = new LinkedHashSet<>();
+
     private boolean savePlanned;
 
     /**
@@ -167,6 +171,30 @@ final class PeerKeeper implements HostListener {
         });
     }
 
+    /** Stops dialling a peer that was removed from the cluster, and drops it from the file until {@link #readmit}. */
+    void forget(PeerId peer) {
+        lane.executeAlways(() -> {
+            if (removed.add(peer) && removed.size() > MAX_REMOVED) {
+                removed.remove(removed.iterator().next());
+            }
+            book.remove(peer);
+            waiting.remove(peer);
+            failures.remove(peer);
+            strangers.remove(peer);
+            host.peerstore().clearAddresses(peer);
+            file.replace(book.lines());
+        });
+    }
+
+    /** A peer has become a member, perhaps after a removal. */
+    void readmit(PeerId peer) {
+        lane.executeAlways(() -> {
+            if (removed.remove(peer) && isConnected(peer)) {
+                host.peerstore().info(peer).ifPresent(this::peerIdentified);
+            }
+        });
+    }
+
     /** Somebody else is trusted now. */
     void trustChanged() {
         lane.execute(this::protect);
@@ -189,6 +217,9 @@ final class PeerKeeper implements HostListener {
     public void peerIdentified(PeerInfo info) {
         if (info.protocols().contains(Versions.RPC_PROTOCOL)) {
             lane.execute(() -> {
+                if (removed.contains(info.id())) {
+                    return; // it runs for some seconds after its removal
+                }
                 book.replace(info.id(), info.addresses());
                 protections.look(info.id());
                 failures.remove(info.id());
@@ -213,7 +244,7 @@ final class PeerKeeper implements HostListener {
     }
 
     private void want(PeerId peer) {
-        if (!isConnected(peer) && !dialling.contains(peer)) {
+        if (!isConnected(peer) && !dialling.contains(peer) && !removed.contains(peer)) {
             waiting.add(peer);
             dialNext();
         }
@@ -325,7 +356,11 @@ final class PeerKeeper implements HostListener {
                     .info(peer)
                     .filter(info -> !info.protocols().contains(Versions.RPC_PROTOCOL))
                     .isPresent();
-            if (!book.contains(peer) && !peer.equals(host.id()) && !stranger && lines.size() < MAX_SAVED) {
+            if (!book.contains(peer)
+                    && !peer.equals(host.id())
+                    && !stranger
+                    && !removed.contains(peer)
+                    && lines.size() < MAX_SAVED) {
                 lines.addAll(PeerBook.lines(peer, host.peerstore().addresses(peer)));
             }
         }

@@ -43,12 +43,9 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The members: who they are, how they come and go. */
 final class PeersService implements Peers {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
     private final LocalPeer here;
@@ -62,13 +59,13 @@ final class PeersService implements Peers {
     private final Flows flows;
     private final Known known;
     private final Loops loops;
-    private final Repinner repinner;
+    private final PeerRemover remover;
     private final SettingsComparison comparison;
 
     /**
      * Makes the service.
      */
-    PeersService(LocalPeer peer, Known known, Loops loops, Repinner repinner) {
+    PeersService(LocalPeer peer, Known known, Loops loops, PeerRemover remover) {
         here = peer;
         self = peer.id();
         config = peer.part(ClusterConfig.class);
@@ -80,7 +77,7 @@ final class PeersService implements Peers {
         flows = new Flows(peer, config, host);
         this.known = known;
         this.loops = loops;
-        this.repinner = repinner;
+        this.remover = remover;
         comparison = new SettingsComparison(peer);
     }
 
@@ -214,13 +211,10 @@ final class PeersService implements Peers {
 
     @Override
     public CompletionStage<Void> remove(PeerId peer) {
-        return flows.begin(() -> membership.call(members -> {
-            if (config.get().settings().disableRepinning()) {
-                LOG.warn("repinning is disabled: pins of {} stay where they are", peer);
-                return members.removePeer(peer);
-            }
-            return repinner.vacate(peer).thenCompose(moved -> members.removePeer(peer));
-        }));
+        return here.workers().call("too many calls at once", () -> {
+            remover.remove(peer, null);
+            return null;
+        });
     }
 
     @Override

@@ -40,6 +40,8 @@ import org.pinion.spi.state.PinText;
 final class PinImport implements PinsetImport {
     private static final Duration TELLING = Duration.ofSeconds(1);
     private static final int AT_ONCE = 2048;
+    /** Each move asks the holders for their status. */
+    private static final int MOVES_AT_ONCE = 64;
     /** A replacing import remembers 8 bytes of each pin. */
     private static final int MAX_REPLACED = 8_000_000;
 
@@ -169,7 +171,7 @@ final class PinImport implements PinsetImport {
             if (removing) {
                 if (!kept.has(pin.cid())) {
                     removed++;
-                    write(() -> saved.remove(pin));
+                    write(() -> saved.remove(pin), AT_ONCE);
                 }
                 return;
             }
@@ -178,15 +180,17 @@ final class PinImport implements PinsetImport {
                 return;
             }
             Pin stored = state.get().get(pin.cid()).orElse(null);
+            Pin wanted = saved.here(pin, stored, wishes.replace());
             if (stored == null) {
                 added++;
-            } else if (isSame(saved.here(pin, stored), stored)) {
+            } else if (isSame(wanted, stored)) {
                 unchanged++;
                 return;
             } else {
                 changed++;
             }
-            write(() -> saved.put(pin, stored));
+            boolean moves = stored != null && !stored.allocations().equals(wanted.allocations());
+            write(() -> saved.put(wanted, stored), moves ? MOVES_AT_ONCE : AT_ONCE);
         }
 
         private boolean isSame(Pin a, Pin b) {
@@ -194,12 +198,12 @@ final class PinImport implements PinsetImport {
             return Arrays.equals(form.encode(a), form.encode(b));
         }
 
-        private void write(Supplier<CompletionStage<Pin>> change) {
+        private void write(Supplier<CompletionStage<Pin>> change, int atOnce) {
             if (wishes.dryRun()) {
                 return;
             }
             underWay.add(change.get());
-            while (underWay.size() >= AT_ONCE) {
+            while (underWay.size() >= atOnce) {
                 Waits.written(underWay.remove());
             }
         }

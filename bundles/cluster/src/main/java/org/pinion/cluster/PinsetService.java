@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -66,6 +67,9 @@ final class PinsetService implements Pinset {
     private final Room room;
     private final Shards shards;
     private final Commits commits;
+    private final PinMover mover;
+    /** Peers that this peer is draining. */
+    private final Set<PeerId> draining = ConcurrentHashMap.newKeySet();
 
     PinsetService(LocalPeer peer) {
         executors = peer.executors();
@@ -81,6 +85,7 @@ final class PinsetService implements Pinset {
         room = new Room(peer);
         shards = new Shards(peer);
         commits = new Commits(executors);
+        mover = new PinMover(peer, this::log);
     }
 
     @Override
@@ -88,25 +93,65 @@ final class PinsetService implements Pinset {
         return flows.patiently(PinsetService::isUnmeasured, () -> {
             PinRules.checkWritable(config.get().settings());
             Cid source = pin.options().pinUpdate();
+            Pin existing = state.get().get(pin.cid()).orElse(null);
             return source == null || source.equals(pin.cid())
-                    ? pin(pin, Set.of())
-                    : log(PinRules.update(stored(source), pin.cid(), pin.options(), now()));
+                    ? pin(pin, existing)
+                    : write(PinRules.update(stored(source), pin.cid(), pin.options(), now()), existing);
         });
     }
 
-    /** Pins a stored pin again, on other peers than those of {@code avoid}. */
-    CompletionStage<Pin> repin(Pin stored, Set<PeerId> avoid) {
-        return flows.begin(() -> pin(stored.withAllocations(List.of()), avoid));
+    private CompletionStage<Pin> pin(Pin pin, @Nullable Pin existing) {
+        ClusterSettings settings = config.get().settings();
+        Pin prepared = PinRules.prepare(pin, existing, settings, now());
+        if (prepared.type() == PinType.META || !prepared.allocations().isEmpty() || prepared.isEverywhere()) {
+            return write(prepared, existing);
+        }
+        return writeAllocated(prepared.withAllocations(allocate(prepared, existing, Set.of(), settings)), existing);
     }
 
-    private CompletionStage<Pin> pin(Pin pin, Set<PeerId> avoid) {
-        ClusterSettings settings = config.get().settings();
-        Pin existing = state.get().get(pin.cid()).orElse(null);
-        Pin prepared = PinRules.prepare(pin, existing, settings, now());
-        if (prepared.type() != PinType.META && prepared.allocations().isEmpty() && !prepared.isEverywhere()) {
-            prepared = prepared.withAllocations(allocate(prepared, existing, avoid, settings));
-        }
-        return log(prepared);
+    /** Writes a pin whose allocations the caller chose; holders of {@code existing} stay until those have their copies. */
+    CompletionStage<Pin> write(Pin pin, @Nullable Pin existing) {
+        return mover.write(pin, existing, peer -> false);
+    }
+
+    /** As {@link #write}, for allocations that the allocator chose: holders with a complete copy are preferred to them. */
+    CompletionStage<Pin> writeAllocated(Pin pin, @Nullable Pin existing) {
+        return existing == null
+                ? log(pin)
+                : mover.write(pin, existing, candidates(Set.of(), config.get().settings())::containsKey);
+    }
+
+    /**
+     * Moves a stored pin away from failed peers, if it has too few copies without them.
+     *
+     * @return whether it was moved
+     */
+    CompletionStage<Boolean> repin(Pin stored, Set<PeerId> avoid) {
+        return flows.begin(() -> {
+            List<PeerId> targets = allocate(stored, stored, avoid, config.get().settings());
+            return targets.equals(stored.allocations())
+                    ? CompletableFuture.completedFuture(false)
+                    : mover.move(stored, targets, MovePlan.UNLESS_FAILED).thenApply(Optional::isPresent);
+        });
+    }
+
+    /** The allocations of a stored pin with a holder replaced, as far as other peers have free space. */
+    List<PeerId> replacing(Pin stored, PeerId holder) {
+        List<PeerId> others = stored.allocations().stream()
+                .filter(peer -> !peer.equals(holder))
+                .toList();
+        return Allocation.refill(
+                request(stored, others, Set.of(holder), config.get().settings()), allocator.get()::allocate);
+    }
+
+    /** Changes the allocations of stored pins. */
+    PinMover mover() {
+        return mover;
+    }
+
+    /** The peers that get no new pins from this peer; the caller adds and removes them. */
+    Set<PeerId> draining() {
+        return draining;
     }
 
     /** Writes a pin as it is. */
@@ -118,24 +163,39 @@ final class PinsetService implements Pinset {
 
     /** Peers for a pin: first those that {@code existing} has. */
     List<PeerId> allocate(Pin pin, @Nullable Pin existing, Set<PeerId> avoid, ClusterSettings settings) {
-        Monitor monitor = this.monitor.get();
-        Allocator allocator = this.allocator.get();
-        Predicate<PeerId> allowed = allowed(settings);
-        Map<PeerId, Map<String, Metric>> metrics = Allocation.complete(
-                allocator.metrics(), monitor::latest, peer -> !avoid.contains(peer) && allowed.test(peer));
-        Allocation.Request request = new Allocation.Request(
-                pin.cid(),
-                pin.options().replicationMin(),
-                pin.options().replicationMax(),
-                existing == null ? List.of() : existing.allocations(),
-                new HashSet<>(pin.options().userAllocations()),
-                room.full(),
-                metrics);
+        Allocation.Request request =
+                request(pin, existing == null ? List.of() : existing.allocations(), avoid, settings);
         try {
-            return Allocation.of(request, allocator::allocate);
+            return Allocation.of(request, allocator.get()::allocate);
         } catch (ClusterException e) {
             throw whileReplaced(e, settings);
         }
+    }
+
+    private Allocation.Request request(Pin pin, List<PeerId> current, Set<PeerId> avoid, ClusterSettings settings) {
+        return new Allocation.Request(
+                pin.cid(),
+                pin.options().replicationMin(),
+                pin.options().replicationMax(),
+                current,
+                new HashSet<>(pin.options().userAllocations()),
+                room.full(),
+                candidates(avoid, settings));
+    }
+
+    /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */
+    Map<PeerId, Map<String, Metric>> candidates(Set<PeerId> avoid, ClusterSettings settings) {
+        Monitor monitor = this.monitor.get();
+        Predicate<PeerId> eligible = allowed(settings);
+        Instant now = now();
+        // The informers' metrics of a dead peer can outlive its ping.
+        Predicate<PeerId> dead = peer -> monitor.latest("ping", peer)
+                .filter(ping -> ping.isDiscardable(now))
+                .isPresent();
+        return Allocation.complete(
+                allocator.get().metrics(),
+                monitor::latest,
+                peer -> !avoid.contains(peer) && !draining.contains(peer) && eligible.test(peer) && !dead.test(peer));
     }
 
     /** Too few peers with metrics, just after something that metrics depend on was replaced: soon there are more. */
@@ -240,6 +300,7 @@ final class PinsetService implements Pinset {
             List<PeerId> peers = prepared.isEverywhere()
                     ? this.monitor.get().latest("ping").stream()
                             .map(Metric::peer)
+                            .filter(eligibility.members())
                             .toList()
                     : allocate(prepared, null, Set.of(), settings);
             return CompletableFuture.completedFuture(peers);

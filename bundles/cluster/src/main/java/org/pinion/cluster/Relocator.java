@@ -21,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -38,7 +40,6 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.StatusListener;
@@ -72,7 +73,6 @@ final class Relocator implements StatusListener {
     private final Part<RpcClient> rpc;
     private final Part<Consensus> consensus;
     private final Part<PinState> state;
-    private final Part<Monitor> monitor;
     private final Part<Allocator> allocator;
     private final Part<IpfsConnector> ipfs;
     private final PinsetService pinset;
@@ -91,7 +91,6 @@ final class Relocator implements StatusListener {
         rpc = peer.part(RpcClient.class);
         consensus = peer.part(Consensus.class);
         state = peer.part(PinState.class);
-        monitor = peer.part(Monitor.class);
         allocator = peer.part(Allocator.class);
         ipfs = peer.part(IpfsConnector.class);
         this.pinset = pinset;
@@ -163,7 +162,15 @@ final class Relocator implements StatusListener {
         }
         List<PeerId> holders = new ArrayList<>(pin.allocations());
         holders.set(holders.indexOf(self), next);
-        write(pin.withAllocations(holders), next);
+        CompletionStage<Boolean> written = pinset.mover()
+                .writes()
+                .replace(pin, pin.withAllocations(holders), changed -> {
+                    write(changed, next);
+                    return CompletableFuture.completedFuture(null);
+                });
+        if (!Waits.written(written)) {
+            return;
+        }
         moved.merge(cid, new Moves(1, executors.nanoTime()), (old, one) -> new Moves(old.count + 1, old.sinceNanos));
         LOG.info("{} does not fit here and goes to {}", cid, next);
     }
@@ -179,9 +186,8 @@ final class Relocator implements StatusListener {
         Allocator allocator = this.allocator.get();
         Set<PeerId> not = room.full();
         not.addAll(pin.allocations());
-        var allowed = pinset.allowed(this.config.get().settings());
-        Map<PeerId, Map<String, Metric>> candidates = Allocation.complete(
-                allocator.metrics(), monitor.get()::latest, peer -> !not.contains(peer) && allowed.test(peer));
+        Map<PeerId, Map<String, Metric>> candidates =
+                pinset.candidates(not, config.get().settings());
         if (candidates.isEmpty()) {
             return null;
         }

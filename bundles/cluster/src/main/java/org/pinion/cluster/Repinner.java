@@ -17,19 +17,15 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
@@ -53,8 +49,7 @@ final class Repinner implements AlertListener {
     private final PeerId self;
     private final Executors executors;
     private final Part<ClusterConfig> config;
-    private final Part<Consensus> consensus;
-    private final Part<TrustPolicy> trust;
+    private final WorkSharing sharing;
     private final Part<PinState> state;
     private final Part<Monitor> monitor;
     private final PinsetService pinset;
@@ -67,8 +62,7 @@ final class Repinner implements AlertListener {
         self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
-        consensus = peer.part(Consensus.class);
-        trust = peer.part(TrustPolicy.class);
+        sharing = new WorkSharing(peer);
         state = peer.part(PinState.class);
         monitor = peer.part(Monitor.class);
         this.pinset = pinset;
@@ -119,14 +113,7 @@ final class Repinner implements AlertListener {
             return; // it came back while others were dealt with
         }
         LOG.info("{} stopped pinging: its pins are allocated anew", peer);
-        List<PeerId> others = consensus.get().peers().stream()
-                .filter(other -> !other.equals(peer) && !other.equals(self) && isTrusted(other))
-                .toList();
-        move(peer, pin -> Distance.isClosest(pin.cid(), self, others));
-    }
-
-    private boolean isTrusted(PeerId peer) {
-        return trust.get().isTrusted(peer);
+        move(peer, sharing.mineToRepin(Set.of(peer)));
     }
 
     private void done(PeerId peer) {
@@ -135,45 +122,30 @@ final class Repinner implements AlertListener {
         }
     }
 
-    /** Moves all pins of a peer that is about to leave; done when each was tried. */
-    CompletionStage<Void> vacate(PeerId peer) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        try {
-            lane.execute(() -> {
-                try {
-                    move(peer, pin -> true);
-                    done.complete(null);
-                } catch (RuntimeException e) {
-                    done.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException full) {
-            done.completeExceptionally(
-                    new ClusterException(ErrorCode.UNAVAILABLE, "too many peers leave at once: " + full.getMessage()));
-        }
-        return done;
-    }
-
-    private void move(PeerId peer, Predicate<Pin> ours) {
+    private void move(PeerId peer, Predicate<Cid> ours) {
         long moved = 0;
         try (Cursor<Pin> pins = state.get().list(null)) {
             for (Pin pin = pins.next(); pin != null && !stopped; pin = pins.next()) {
-                if (!pin.isEverywhere() && pin.allocations().contains(peer) && ours.test(pin)) {
-                    moved += repin(pin, peer) ? 1 : 0;
+                if (!pin.isEverywhere() && pin.allocations().contains(peer) && ours.test(pin.cid())) {
+                    moved += repin(pin.cid(), peer) ? 1 : 0;
                 }
             }
         }
         LOG.info("{} pins of {} were allocated anew", moved, peer);
     }
 
-    private boolean repin(Pin pin, PeerId peer) {
+    /** The cursor is as old as the scan, so the pin is read again. */
+    private boolean repin(Cid cid, PeerId peer) {
         try {
-            Waits.written(pinset.repin(pin, Set.of(peer)));
-            return true;
+            Pin pin = state.get().get(cid).orElse(null);
+            return pin != null
+                    && pin.allocations().contains(peer)
+                    && !pin.isExpired(executors.clock().instant())
+                    && Waits.written(pinset.repin(pin, Set.of(peer)));
         } catch (RuntimeException e) {
             LOG.warn(
                     "{} cannot be moved from {}: {}",
-                    pin.cid(),
+                    cid,
                     peer,
                     ClusterException.of(e).getMessage());
             return false;

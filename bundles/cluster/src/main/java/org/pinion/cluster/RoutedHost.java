@@ -52,6 +52,7 @@ final class RoutedHost implements Host {
     private final Host host;
     private final Supplier<Map<PeerId, String>> strangers;
     private volatile @Nullable Routing routing;
+    private volatile @Nullable PeerKeeper keeper;
 
     RoutedHost(Host host) {
         this(host, Map::of);
@@ -70,6 +71,16 @@ final class RoutedHost implements Host {
     /** Known peers that cannot be connected because they have another network secret, each with a sentence about it. */
     Map<PeerId, String> strangers() {
         return strangers.get();
+    }
+
+    /** What keeps the peerstore of this host; null before it is open. */
+    @Nullable
+    PeerKeeper keeper() {
+        return keeper;
+    }
+
+    void keptBy(PeerKeeper peers) {
+        keeper = peers;
     }
 
     /** The host that never asks, for the routing itself. */

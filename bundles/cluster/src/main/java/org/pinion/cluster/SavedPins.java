@@ -47,20 +47,32 @@ final class SavedPins {
     }
 
     /**
-     * What a saved pin is here: with default options where it has none, and on the peers that the stored one has, when too few
-     * of its own are members.
+     * What a saved pin becomes in this cluster. It gets default options where it has none. A stored pin keeps its
+     * allocations, which are newer than the saved ones, unless they are to be restored and enough of the saved peers are
+     * members.
      */
-    Pin here(Pin saved, @Nullable Pin stored) {
-        if (saved.type() != PinType.DATA) {
-            return saved;
-        }
-        Pin pin = saved.withOptions(settings().withDefaults(saved.options()));
-        return stored == null || hasItsPeers(pin) ? pin : pin.withAllocations(stored.allocations());
+    Pin here(Pin saved, @Nullable Pin stored, boolean restoreAllocations) {
+        Pin pin = saved.type() == PinType.DATA ? saved.withOptions(settings().withDefaults(saved.options())) : saved;
+        boolean allocated = stored != null && !stored.isEverywhere() && !pin.isEverywhere();
+        return stored != null && allocated && !(restoreAllocations && hasItsPeers(pin))
+                ? pin.withAllocations(stored.allocations())
+                : pin;
     }
 
-    /** Writes a saved pin; on other peers when too few of its own are members, and there are enough others. */
-    CompletionStage<Pin> put(Pin saved, @Nullable Pin stored) {
-        return flows.patiently(PinsetService::isUnmeasured, () -> pinset.log(placed(here(saved, stored))));
+    /** Writes the result of {@link #here}, allocated again if its peers do not suit its replication factors. */
+    CompletionStage<Pin> put(Pin pin, @Nullable Pin stored) {
+        return flows.patiently(PinsetService::isUnmeasured, () -> {
+            Pin placed = hasItsPeers(pin) && !isReduced(pin, stored) ? null : placed(pin);
+            return placed == null ? pinset.write(pin, stored) : pinset.writeAllocated(placed, stored);
+        });
+    }
+
+    private static boolean isReduced(Pin pin, @Nullable Pin stored) {
+        int max = pin.options().replicationMax();
+        return stored != null
+                && !pin.isEverywhere()
+                && max < stored.options().replicationMax()
+                && max < pin.allocations().size();
     }
 
     /** Removes a pin, whatever belongs to it: that is a pin of its own. */
@@ -81,15 +93,13 @@ final class SavedPins {
                 >= pin.options().replicationMin();
     }
 
-    private Pin placed(Pin pin) {
-        if (hasItsPeers(pin)) {
-            return pin;
-        }
+    /** Null if there are too few peers. */
+    private @Nullable Pin placed(Pin pin) {
         try {
             return pin.withAllocations(pinset.allocate(pin, pin, Set.of(), settings()));
         } catch (ClusterException e) {
             if (e.code() == ErrorCode.NOT_ENOUGH_PEERS) {
-                return pin;
+                return null;
             }
             throw e;
         }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Alert;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
@@ -61,7 +62,8 @@ class LivingPeerTest {
     private final Loops loops = new Loops(fakes.peer, upkeep, () -> shutdowns.add("now"));
     private final Repinner repinner = new Repinner(fakes.peer, pinset);
     private final Known known = new Known(fakes.peer);
-    private final PeersService peers = new PeersService(fakes.peer, known, loops, repinner);
+    private final PeersService peers =
+            new PeersService(fakes.peer, known, loops, new PeerRemover(fakes.peer, pinset, gone -> {}));
 
     @Test
     void peerIsReadyWhenConsensusIsAndTheIpfsNodeAnswered() {
@@ -334,6 +336,7 @@ class LivingPeerTest {
 
     @Test
     void pinsOfADeadPeerAreAllocatedAnew() {
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
         fakes.settings(Fakes.settings(false, false));
         fakes.monitor.give("freespace", SELF, 1);
         fakes.state.pins.put(cid(1), pin(1, 1, 1).withAllocations(List.of(peer(3))));
@@ -344,7 +347,7 @@ class LivingPeerTest {
         assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(3));
         repinner.alert(alert("ping", 3));
 
-        assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(SELF);
+        assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(SELF, peer(3));
         assertThat(repinner.history())
                 .extracting(alert -> alert.metric().name())
                 .containsExactly("ping", "freespace");

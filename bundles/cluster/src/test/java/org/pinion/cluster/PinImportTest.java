@@ -26,12 +26,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinsetImport.Progress;
 import org.pinion.spi.cluster.PinsetImport.Wishes;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinFile;
@@ -80,6 +82,23 @@ class PinImportTest {
         assertThat(run(ADD)).isEqualTo(counts(1, 1, 0, 0, 0));
         assertThat(fakes.state.pins.values()).containsAll(saved).hasSize(3);
         assertThat(run(ADD)).isEqualTo(counts(0, 0, 2, 0, 0));
+    }
+
+    @Test
+    void anOldExportDoesNotBringBackOldAllocations() {
+        saved.add(pin(1, 1, 1).withAllocations(List.of(peer(2))));
+        fakes.state.pins.put(cid(1), pin(1, 1, 1).withAllocations(List.of(peer(3))));
+        assertThat(run(ADD)).isEqualTo(counts(0, 0, 1, 0, 0));
+        assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(3));
+    }
+
+    @Test
+    void replacingRestoresAllocationsAndKeepsThePresentHolderUntilThen() {
+        saved.add(pin(1, 1, 1).withAllocations(List.of(peer(2))));
+        fakes.state.pins.put(cid(1), pin(1, 1, 1).withAllocations(List.of(peer(3))));
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
+        assertThat(run(REPLACE)).isEqualTo(counts(0, 1, 0, 0, 0));
+        assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(2), peer(3));
     }
 
     @Test

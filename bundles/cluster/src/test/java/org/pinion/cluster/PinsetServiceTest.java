@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -36,6 +37,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterSettings.PinOnly;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.monitor.Monitor;
 
 class PinsetServiceTest {
@@ -45,6 +47,7 @@ class PinsetServiceTest {
 
     @BeforeEach
     void threePeers() {
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
         for (int i = 1; i <= 3; i++) {
             fakes.consensus.peers.add(peer(i));
             fakes.monitor.give("freespace", peer(i), i);
@@ -113,10 +116,10 @@ class PinsetServiceTest {
     }
 
     @Test
-    void repinAvoidsThePeerThatIsGone() {
+    void repinAddsAnotherPeerAheadOfTheOneThatIsGone() {
         Fakes.now(pinset.pin(pin(1, 1, 1)));
-        Pin moved = Fakes.now(pinset.repin(fakes.state.pins.get(cid(1)), Set.of(peer(3))));
-        assertThat(moved.allocations()).containsExactly(peer(2));
+        Fakes.now(pinset.repin(fakes.state.pins.get(cid(1)), Set.of(peer(3))));
+        assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(2), peer(3));
     }
 
     @Test
@@ -125,8 +128,8 @@ class PinsetServiceTest {
         Fakes.now(
                 pinset.pin(Pin.of(cid(2), PinOptions.builder().pinUpdate(cid(1)).build())));
         Fakes.now(pinset.unpin(cid(1)));
-        Pin moved = Fakes.now(pinset.repin(fakes.state.pins.get(cid(2)), Set.of(peer(3))));
-        assertThat(moved.allocations()).containsExactly(peer(2));
+        Fakes.now(pinset.repin(fakes.state.pins.get(cid(2)), Set.of(peer(3))));
+        assertThat(fakes.state.pins.get(cid(2)).allocations()).containsExactly(peer(2), peer(3));
     }
 
     @Test

@@ -42,7 +42,9 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.RetainedCopies;
 import org.pinion.spi.rpc.NodeWithMeta;
 import org.pinion.spi.rpc.PeerIds;
 import org.pinion.spi.rpc.RpcMethod;
@@ -141,6 +143,8 @@ final class ServerMethods {
         Part<Consensus> consensus = parts.of(Consensus.class);
         Part<Membership> membership = parts.of(Membership.class);
         unary(RpcMethods.TRACKER_STATUS, cid -> tracker.call(pins -> pins.status(cid)));
+        unary(RpcMethods.TRACKER_VERIFIED_STATUS, cid -> tracker.call(pins -> PinReconciler.verifiedStatus(pins, cid)));
+        streaming(RpcMethods.TRACKER_RETAINED, none -> RetainedCopies.of(tracker.get()));
         unary(RpcMethods.TRACKER_RECOVER, cid -> tracker.call(pins -> pins.recover(cid)));
         unary(RpcMethods.CONSENSUS_LOG_PIN, pin -> consensus.call(log -> log.logPin(pin)));
         unary(RpcMethods.CONSENSUS_LOG_UNPIN, pin -> consensus.call(log -> log.logUnpin(pin)));

@@ -32,12 +32,13 @@ import org.pinion.spi.rpc.RpcMethod;
 import org.pinion.spi.rpc.RpcMethod.Access;
 import org.pinion.spi.rpc.RpcMethods;
 
-/** Every method of the reference is here with its access rule, and two of ours; nothing else is. */
+/** Every method of the reference is here with its access rule, and a few of ours; nothing else is. */
 class PolicyTest {
     /** The reference does not know them. */
-    private static final String OUR_STREAM = "PinTracker.StatusRows";
+    private static final String OUR_STREAM = "PinTracker.StatusRows PinTracker.Retained";
 
-    private static final String OURS = "Cluster.SharedSettings " + OUR_STREAM;
+    private static final String OURS_OPEN = "PinTracker.VerifiedStatus";
+    private static final String OURS = "Cluster.SharedSettings " + OURS_OPEN + " " + OUR_STREAM;
 
     private static final String OPEN = "Cluster.ID Cluster.IDStream Cluster.PeerAdd Cluster.Version";
     private static final String TRUSTED =
@@ -79,8 +80,9 @@ class PolicyTest {
             assertThat(method.streaming()).isEqualTo(streaming != null);
         }
         assertThat(rules.keySet()).containsExactlyInAnyOrder((OPEN + " " + TRUSTED + " " + OURS).split(" "));
-        rules.forEach((name, access) ->
-                assertThat(access).as(name).isEqualTo(names(OPEN).contains(name) ? Access.OPEN : Access.TRUSTED));
+        rules.forEach((name, access) -> assertThat(access)
+                .as(name)
+                .isEqualTo(names(OPEN + " " + OURS_OPEN).contains(name) ? Access.OPEN : Access.TRUSTED));
     }
 
     @Test

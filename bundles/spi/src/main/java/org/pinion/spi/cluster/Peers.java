@@ -35,7 +35,7 @@ public interface Peers {
     /** Lets a peer in. */
     CompletionStage<PeerInfo> add(PeerId peer);
 
-    /** Ends a peer's membership after moving its pins. */
+    /** Ends a peer's membership after moving its pins, as {@link PeerRemoval} does without {@code force}. */
     CompletionStage<Void> remove(PeerId peer);
 
     /** Joins the cluster of the peer at an address that ends in {@code /p2p/<id>}. */

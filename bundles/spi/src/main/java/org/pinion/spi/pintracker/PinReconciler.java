@@ -33,4 +33,9 @@ public interface PinReconciler {
      * {@code cluster_error} when the node is away. Starts no operation; returns at once.
      */
     CompletionStage<PinInfo> reconcile(Cid cid);
+
+    /** The status of a CID at any tracker, compared with the IPFS node first if the tracker can do that. */
+    static CompletionStage<PinInfo> verifiedStatus(PinTracker tracker, Cid cid) {
+        return tracker instanceof PinReconciler reconciler ? reconciler.reconcile(cid) : tracker.status(cid);
+    }
 }

@@ -27,6 +27,8 @@ import org.pinion.spi.flow.Cursor;
  * <p>A tracker that is registered as a service gets the whole pin set through {@link #track}, and from then on every change
  * through {@link #track} and {@link #untrack}, whichever peers the pins are for. It may get a pin twice. One that also
  * registers as {@link org.pinion.spi.consensus.PinsetListener} hears of changes there instead, and reads the pin set itself.
+ *
+ * <p>A tracker must not unpin a pin that is allocated to other peers before {@link ReplicaCheck} allows it.
  */
 @ConsumerType
 public interface PinTracker {

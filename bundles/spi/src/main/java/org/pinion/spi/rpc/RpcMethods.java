@@ -63,6 +63,17 @@ public final class RpcMethods {
     /** Status of a CID on one peer. */
     public static final RpcMethod<Cid, PinInfo> TRACKER_STATUS =
             new RpcMethod<>("PinTracker", "Status", Cid.class, PinInfo.class, Access.TRUSTED, false);
+    /**
+     * Status of a CID on one peer, checked against its IPFS node. It is open because followers must ask before they delete
+     * a copy. The reference has no such method.
+     */
+    public static final RpcMethod<Cid, PinInfo> TRACKER_VERIFIED_STATUS =
+            new RpcMethod<>("PinTracker", "VerifiedStatus", Cid.class, PinInfo.class, Access.OPEN, false);
+
+    /** The CIDs of which one peer retains a copy without being allocated. The reference has no such method. */
+    public static final RpcMethod<Void, Cid> TRACKER_RETAINED =
+            new RpcMethod<>("PinTracker", "Retained", Void.class, Cid.class, Access.TRUSTED, true);
+
     /** Status of all pins on one peer. */
     public static final RpcMethod<StatusFilter, PinInfo> TRACKER_STATUS_ALL =
             new RpcMethod<>("PinTracker", "StatusAll", StatusFilter.class, PinInfo.class, Access.TRUSTED, true);

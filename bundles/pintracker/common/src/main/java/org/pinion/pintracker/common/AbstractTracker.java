@@ -56,6 +56,8 @@ import org.pinion.spi.pintracker.PinCount;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinRetries;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.pintracker.RetainedCopies;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
@@ -67,7 +69,14 @@ import org.slf4j.LoggerFactory;
  * again when one of them was replaced. Changes of the pin set that nobody told it of are found then.
  */
 public abstract class AbstractTracker
-        implements PinTracker, PinsetListener, PinCount, PinReconciler, PinRetries, FigureSource, ProblemSource {
+        implements PinTracker,
+                PinsetListener,
+                PinCount,
+                PinReconciler,
+                PinRetries,
+                RetainedCopies,
+                FigureSource,
+                ProblemSource {
     /** Threads that read for callers or compare with the IPFS node. */
     private static final int WORKERS = 4;
 
@@ -136,6 +145,8 @@ public abstract class AbstractTracker
                         self.duty(),
                         state,
                         ipfs,
+                        store,
+                        parts.of(ReplicaCheck.class),
                         this::missedChanges,
                         this::untoldChanges,
                         this::tell));
@@ -220,6 +231,7 @@ public abstract class AbstractTracker
                 known = there;
                 if (there != null) {
                     load(there, null);
+                    engine.retention().load();
                 }
             }
         });
@@ -308,6 +320,15 @@ public abstract class AbstractTracker
     @Override
     public final long pinned() {
         return rows.count(TrackRow.Phase.PINNED);
+    }
+
+    @Override
+    public final Cursor<Cid> retained() {
+        engine.takenUp().join();
+        return engine.retention().index().list(null).filter(cid -> {
+            TrackRow row = rows.get(cid);
+            return row != null && row.phase() == TrackRow.Phase.PINNED;
+        });
     }
 
     @Override

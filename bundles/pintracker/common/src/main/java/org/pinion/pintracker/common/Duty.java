@@ -35,6 +35,10 @@ final class Duty {
         this.self = self;
     }
 
+    PeerId self() {
+        return self;
+    }
+
     /** Whether only others are to hold a pin. */
     boolean isElsewhere(Pin pin) {
         return pin.isRemote(self)

@@ -26,6 +26,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Problem;
@@ -33,6 +34,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
@@ -63,6 +65,7 @@ final class Engine {
     private final Operations operations;
     private final Pinning pinning;
     private final Retries retries;
+    private final Retention retention;
     private final FailureLog failures;
     private volatile TrackerSettings settings;
     private volatile boolean closing;
@@ -83,6 +86,8 @@ final class Engine {
      * @param duty which pins are this peer's
      * @param state the pin set
      * @param ipfs the IPFS node
+     * @param store the datastore
+     * @param replicas decides when a copy that is allocated elsewhere may go
      * @param changesMissed called when changes of the pin set did not fit and have to be looked up
      * @param workLeft called when operations did not fit and have to be brought again
      * @param listener hears of every change of a status
@@ -93,6 +98,8 @@ final class Engine {
             Duty duty,
             Part<PinState> state,
             Part<IpfsConnector> ipfs,
+            Part<Datastore> store,
+            Part<ReplicaCheck> replicas,
             Runnable changesMissed,
             Runnable workLeft,
             StatusListener listener) {}
@@ -127,6 +134,16 @@ final class Engine {
         operations = new Operations(() -> this.settings);
         failures = new FailureLog(log, lane);
         retries = new Retries(lane, executors::nanoTime, this::tryAgain);
+        retention = new Retention(new Retention.Means(
+                log,
+                lane,
+                executors::nanoTime,
+                duty.self(),
+                state,
+                means.store,
+                means.replicas,
+                intake::takenUp,
+                this::release));
         pinning = new Pinning(new Pinning.Means(
                 lane,
                 clock,
@@ -144,6 +161,11 @@ final class Engine {
     /** All operations, for reading. */
     Operations operations() {
         return operations;
+    }
+
+    /** The copies that are kept although they are allocated elsewhere. */
+    Retention retention() {
+        return retention;
     }
 
     /** Who hears of operations. */
@@ -167,7 +189,8 @@ final class Engine {
                 queuedPins(),
                 operations.longestWait(clock.instant()),
                 pinning.running(),
-                rows.count(TrackRow.Phase.PIN_ERROR));
+                rows.count(TrackRow.Phase.PIN_ERROR),
+                retention.index().size());
     }
 
     /** What is wrong with pins. */
@@ -239,6 +262,7 @@ final class Engine {
         if (closing || pin.type() == PinType.META) {
             return;
         }
+        retention.forget(pin.cid());
         if (gone) {
             unpinNow(pin.cid(), Operation.Kind.UNPIN, null);
         } else if (duty.isElsewhere(pin) && isUnknown(pin.cid())) {
@@ -257,10 +281,34 @@ final class Engine {
 
     private void trackNow(Pin pin) {
         if (duty.isElsewhere(pin)) {
-            unpinNow(pin.cid(), Operation.Kind.REMOTE, null);
+            allocatedElsewhere(pin);
         } else {
             pinNow(pin, rows.get(pin.cid()), true);
         }
+    }
+
+    /** Returns whether an unpin was queued at once. */
+    private boolean allocatedElsewhere(Pin pin) {
+        Cid cid = pin.cid();
+        TrackRow row = rows.get(cid);
+        if (pin.isEverywhere()) {
+            return unpinNow(cid, Operation.Kind.REMOTE, row); // beyond a follower's share
+        }
+        boolean interrupted = operations.cancel(cid);
+        // An interrupted operation may have left a pin on the node; a failed pin is no longer this peer's error.
+        if (row == null ? interrupted : row.phase() == TrackRow.Phase.PIN_ERROR) {
+            row = TrackRow.lost(clock.millis());
+            rows.put(cid, row);
+        }
+        if (row == null || retention.retain(cid)) {
+            results.tell(cid, TrackerStatus.REMOTE, 0);
+        }
+        return false;
+    }
+
+    private void release(Cid cid) {
+        unpinNow(cid, Operation.Kind.REMOTE, rows.get(cid));
+        dispatch();
     }
 
     private Operations.Outcome pinNow(Pin pin, @Nullable TrackRow row, boolean asked) {
@@ -372,7 +420,7 @@ final class Engine {
             case NOTHING -> false;
             case PIN -> pin != null && pinAgain(pin, row, asked);
             case UNPIN -> unpinNow(cid, Operation.Kind.UNPIN, row);
-            case UNPIN_REMOTE -> unpinNow(cid, Operation.Kind.REMOTE, row);
+            case UNPIN_REMOTE -> pin != null && allocatedElsewhere(pin);
         };
     }
 

@@ -187,6 +187,18 @@ final class Operations {
         pin.cancel();
     }
 
+    /** Cancels the operation of a CID, if it has one; returns whether that had begun on the IPFS node. */
+    boolean cancel(Cid cid) {
+        Operation operation = byCid.get(cid);
+        if (operation == null) {
+            return false;
+        }
+        end(operation);
+        operation.cancel();
+        count();
+        return operation.isRunning();
+    }
+
     /** Ends an operation; false if it was replaced meanwhile and its result means nothing. */
     boolean end(Operation operation) {
         operation.leaveLine();

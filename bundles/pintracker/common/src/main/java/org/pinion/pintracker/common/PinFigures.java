@@ -44,7 +44,7 @@ final class PinFigures {
         return arrived.sum() + failed.sum();
     }
 
-    List<Figure> now(long queued, Duration longestWait, long running, long inError) {
+    List<Figure> now(long queued, Duration longestWait, long running, long inError, long retained) {
         return List.of(
                 Figure.gauge("ipfscluster_pins_pin_queued", "Pins that wait on this peer", queued),
                 Figure.gauge(
@@ -53,6 +53,10 @@ final class PinFigures {
                         longestWait.toMillis() / 1000.0),
                 Figure.gauge("ipfscluster_pins_pinning", "Pins that this peer fetches", running),
                 Figure.gauge("ipfscluster_pins_pin_error", "Pins that failed on this peer", inError),
+                Figure.gauge(
+                        "pinion_pins_retained",
+                        "Pins allocated to other peers whose data this peer keeps until they have it",
+                        retained),
                 Figure.counter("ipfscluster_pins_pin_add", "Pin requests to the IPFS node", begun.sum()),
                 Figure.counter("ipfscluster_pins_pin_add_errors", "Pin requests that failed", failed.sum()));
     }

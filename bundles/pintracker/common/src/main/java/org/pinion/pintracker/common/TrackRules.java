@@ -33,7 +33,7 @@ final class TrackRules {
         PIN,
         /** Unpin it: it is not in the pin set. */
         UNPIN,
-        /** Unpin it: other peers hold it. */
+        /** Unpin it once the peers that it is allocated to have it. */
         UNPIN_REMOTE
     }
 

@@ -14,12 +14,14 @@
 package org.pinion.itests.testkit.fakes;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinState;
 
@@ -40,6 +42,9 @@ public final class TrackerWorld {
     /** The datastore. */
     public final TrackerFakes.Store store = new TrackerFakes.Store();
 
+    /** Answers whether the allocated peers have a pin; at first they always do. */
+    public ReplicaCheck replicas = pin -> CompletableFuture.completedFuture(true);
+
     /** The peer's identity. */
     public final Secrets secrets = TrackerFakes.secrets();
 
@@ -58,6 +63,7 @@ public final class TrackerWorld {
 
     /** The same with another datastore. */
     public void serve(Datastore datastore) {
+        services.put(ReplicaCheck.class, pin -> replicas.isReplicated(pin));
         services.put(PinState.class, state);
         services.put(Datastore.class, datastore);
         services.put(IpfsConnector.class, ipfs);

@@ -1,0 +1,183 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Changes the allocations of stored pins without losing content. Where a holder is to go before the targets have their
+ * copies, the change takes two writes: the first adds the targets, the second drops the sources. Any thread but event loops.
+ */
+final class PinMover {
+    /** Members asked for their copy of a pin that is allocated everywhere. */
+    private static final int MAX_SURVEYED = 32;
+
+    private final Workers workers;
+    private final Part<PinState> state;
+    private final Part<Consensus> consensus;
+    private final Function<Pin, CompletionStage<Pin>> log;
+    private final ReplicaSurvey survey;
+    private final ConditionalWrites writes;
+    private final PendingMoves pending;
+
+    /** {@code log} writes a pin as it is. */
+    PinMover(LocalPeer peer, Function<Pin, CompletionStage<Pin>> log) {
+        workers = peer.workers();
+        state = peer.part(PinState.class);
+        consensus = peer.part(Consensus.class);
+        this.log = log;
+        survey = new ReplicaSurvey(peer);
+        writes = new ConditionalWrites(peer);
+        pending = new PendingMoves(peer, this::finish);
+    }
+
+    ReplicaSurvey survey() {
+        return survey;
+    }
+
+    ConditionalWrites writes() {
+        return writes;
+    }
+
+    PendingMoves pending() {
+        return pending;
+    }
+
+    /**
+     * Writes a pin that a user asked for.
+     *
+     * @param substitutes holders that may take the place of a target that lacks the content
+     * @return the pin as written, with its sources among the allocations
+     */
+    CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored, Predicate<PeerId> substitutes) {
+        if (stored == null || wanted.isEverywhere() || wanted.type() == PinType.META) {
+            return log.apply(wanted);
+        }
+        List<PeerId> holders = holders(stored, substitutes);
+        if (wanted.allocations().containsAll(holders)) {
+            return log.apply(wanted);
+        }
+        return surveyed(stored, holders, wanted.allocations(), states -> {
+            List<PeerId> targets = MovePlan.preferComplete(
+                    wanted.allocations(),
+                    wanted.options().userAllocations(),
+                    holders.stream().filter(substitutes).toList(),
+                    states);
+            MovePlan plan = MovePlan.of(
+                    holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
+            return then(log.apply(wanted.withAllocations(plan.allocations())), written -> {
+                remember(written, plan);
+                return CompletableFuture.completedFuture(written);
+            });
+        });
+    }
+
+    private List<PeerId> holders(Pin pin, Predicate<PeerId> first) {
+        return !pin.isEverywhere()
+                ? pin.allocations()
+                : consensus.get().peers().stream()
+                        .sorted(Comparator.comparing(peer -> !first.test(peer)))
+                        .limit(MAX_SURVEYED)
+                        .toList();
+    }
+
+    /** A mere reduction keeps no holder that is still fetching, or a pin that nobody has could never be reduced. */
+    private static Set<CopyState> worthKeeping(Pin stored, List<PeerId> targets) {
+        if (stored.isEverywhere()) {
+            return Set.of(CopyState.COMPLETE);
+        }
+        return stored.allocations().containsAll(targets) ? MovePlan.IF_POSSIBLY_COMPLETE : MovePlan.UNLESS_FAILED;
+    }
+
+    /**
+     * Takes a stored pin one step towards other allocations, and changes nothing else about it.
+     *
+     * @param worthKeeping the states in which a holder stays allocated until the targets have their copies
+     * @return the step; empty if the pin was changed or removed meanwhile, and has been left as it is
+     */
+    CompletionStage<Optional<MovePlan>> move(Pin stored, List<PeerId> targets, Set<CopyState> worthKeeping) {
+        return surveyed(stored, stored.allocations(), targets, states -> {
+            MovePlan plan =
+                    MovePlan.of(stored.allocations(), targets, ReplicaSurvey.required(stored), states, worthKeeping);
+            if (Set.copyOf(plan.allocations()).equals(Set.copyOf(stored.allocations()))) {
+                return CompletableFuture.completedFuture(Optional.of(plan));
+            }
+            return then(writes.replace(stored, stored.withAllocations(plan.allocations()), log::apply), stands -> {
+                if (stands) {
+                    remember(stored, plan);
+                }
+                return CompletableFuture.completedFuture(stands ? Optional.of(plan) : Optional.empty());
+            });
+        });
+    }
+
+    private <T> CompletionStage<T> surveyed(
+            Pin pin,
+            List<PeerId> holders,
+            List<PeerId> targets,
+            Function<Map<PeerId, CopyState>, CompletionStage<T>> next) {
+        return then(
+                survey.ask(
+                        pin, Stream.concat(holders.stream(), targets.stream()).toList()),
+                next);
+    }
+
+    /** Continues on a worker unless the stage is complete: it may complete on an event loop, and the next step may block. */
+    private <S, T> CompletionStage<T> then(CompletionStage<S> stage, Function<S, CompletionStage<T>> next) {
+        if (stage.toCompletableFuture().isDone()) {
+            return stage.thenCompose(next);
+        }
+        return stage.thenCompose(value ->
+                        workers.<CompletionStage<T>>call("too many pins move at once", () -> next.apply(value)))
+                .thenCompose(later -> later);
+    }
+
+    private void remember(Pin pin, MovePlan plan) {
+        if (!plan.sources().isEmpty()) {
+            pending.add(pin.cid(), plan.sources());
+        }
+    }
+
+    private CompletionStage<Boolean> finish(Cid cid, List<PeerId> sources) {
+        Pin pin = state.get().get(cid).orElse(null);
+        List<PeerId> targets = pin == null
+                ? List.of()
+                : pin.allocations().stream()
+                        .filter(peer -> !sources.contains(peer))
+                        .toList();
+        if (pin == null || targets.size() == pin.allocations().size() || targets.size() < ReplicaSurvey.required(pin)) {
+            return CompletableFuture.completedFuture(true); // finished, or overtaken by another change
+        }
+        return move(pin, targets, MovePlan.UNLESS_FAILED)
+                .thenApply(step -> step.filter(plan -> plan.sources().isEmpty()).isPresent());
+    }
+}

@@ -1,0 +1,145 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.OTHER;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.SELF;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.on;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.spi.Pin;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.pintracker.ReplicaCheck;
+
+/** A peer that loses an allocation keeps its copy until the new holders have theirs. */
+class RetentionTest {
+    private final TrackerWorld world = new TrackerWorld();
+    private final Set<Cid> replicated = new HashSet<>();
+    private TestTracker tracker = new TestTracker(world);
+
+    @BeforeEach
+    void holdsOnePin() {
+        world.replicas = pin -> CompletableFuture.completedFuture(replicated.contains(pin.cid()));
+        world.ipfs.holds = false;
+        world.serve();
+        add(on(1, SELF));
+    }
+
+    private void add(Pin pin) {
+        world.state.add(pin);
+        tracker.track(pin);
+    }
+
+    private double retained() {
+        return tracker.figures().stream()
+                .filter(figure -> figure.name().equals("pinion_pins_retained"))
+                .mapToDouble(Figure::value)
+                .sum();
+    }
+
+    @Test
+    void theCopyStaysUntilThePinIsReplicated() {
+        add(on(1, OTHER));
+        world.executors.advance(Duration.ofHours(1));
+        assertThat(tracker.recoverAll().next()).isNull();
+        assertThat(world.ipfs.held).containsKey(cid(1));
+        assertThat(tracker.retained().next()).isEqualTo(cid(1));
+        assertThat(retained()).isEqualTo(1);
+
+        replicated.add(cid(1));
+        world.executors.advance(Retention.MAX_BACKOFF);
+        assertThat(world.ipfs.held).isEmpty();
+        assertThat(retained()).isZero();
+    }
+
+    @Test
+    void aSuccessorKeepsTheCopyAndReleasesItLater() {
+        add(on(1, OTHER));
+        tracker.stop();
+        tracker = new TestTracker(world);
+        world.executors.advance(Duration.ofMinutes(5));
+        assertThat(world.ipfs.held).containsKey(cid(1));
+        assertThat(retained()).isEqualTo(1);
+
+        replicated.add(cid(1));
+        world.executors.advance(Retention.MAX_BACKOFF);
+        assertThat(world.ipfs.held).isEmpty();
+    }
+
+    @Test
+    void aPinThatMovedWhileThePeerWasDownIsKept() {
+        tracker.stop();
+        world.state.add(on(1, OTHER));
+        tracker = new TestTracker(world);
+        world.executors.advance(Duration.ofMinutes(5));
+        assertThat(world.ipfs.held).containsKey(cid(1));
+        assertThat(retained()).isEqualTo(1);
+    }
+
+    @Test
+    void nothingIsReleasedWhileTheCheckIsMissingOrFails() {
+        world.replicas = pin -> CompletableFuture.failedFuture(new IllegalStateException("no network"));
+        add(on(1, OTHER));
+        world.executors.advance(Duration.ofMinutes(5));
+        world.services.remove(ReplicaCheck.class);
+        world.executors.advance(Duration.ofMinutes(5));
+        assertThat(world.ipfs.held).containsKey(cid(1));
+    }
+
+    @Test
+    void anUnpinRemovesARetainedCopyAtOnce() {
+        add(on(1, OTHER));
+        tracker.untrack(world.state.pins.remove(cid(1)));
+        assertThat(world.ipfs.held).isEmpty();
+        assertThat(retained()).isZero();
+    }
+
+    @Test
+    void anAnswerFromBeforeThePinCameBackAndLeftAgainIsVoid() {
+        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+        world.replicas = pin -> {
+            answers.add(new CompletableFuture<>());
+            return answers.get(answers.size() - 1);
+        };
+        add(on(1, OTHER));
+        add(on(1, SELF));
+        add(on(1, OTHER));
+
+        answers.get(0).complete(true);
+        assertThat(world.ipfs.held).containsKey(cid(1));
+        answers.get(1).complete(true);
+        assertThat(world.ipfs.held).isEmpty();
+    }
+
+    @Test
+    void stuckPinsDoNotStarveTheOthers() {
+        IntStream.rangeClosed(2, 200).forEach(number -> add(on(number, SELF)));
+        IntStream.rangeClosed(1, 200).forEach(number -> add(on(number, OTHER)));
+        replicated.add(cid(200));
+        world.executors.advance(Retention.MAX_BACKOFF);
+        assertThat(world.ipfs.held).hasSize(199).doesNotContainKey(cid(200));
+    }
+}
