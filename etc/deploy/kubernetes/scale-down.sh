@@ -21,36 +21,22 @@ options=("$@")
 kube() { kubectl "${options[@]}" "$@"; }
 first() { kube exec ipfs-cluster-0 -- "$@"; }
 
-# settled WORDS...: waits until a list is empty
-settled() {
-    for ((tries = 0; tries < 1800; tries++)); do
-        list=$(first "$@")
-        [ -n "$list" ] || return 0
-        sleep 2
-    done
-    echo "still there after an hour: $list" >&2
-    return 1
-}
-
-# Pins of a peer that goes are allocated to others only where that is not switched off.
-keeps=$(first ipfs-cluster-service shell -c "cluster:config-show cluster" | grep -c '"disable_repinning": true' || true)
-if [ "$keeps" != 0 ]; then
-    first ipfs-cluster-service shell -c "cluster:config-set cluster.disable_repinning false"
-    trap 'first ipfs-cluster-service shell -c "cluster:config-set cluster.disable_repinning true"' EXIT
-fi
-
 replicas=$(kube get statefulset ipfs-cluster --output jsonpath='{.spec.replicas}')
 for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
     peer=$(kube exec "ipfs-cluster-$last" -- ipfs-cluster-ctl id | sed -n '1s/ .*//p')
-    # Under crdt, which has no members to remove, this ends with an error after the pins were moved.
-    said=$(first ipfs-cluster-ctl peers rm "$peer" 2>&1) || true
-    left=$(first ipfs-cluster-ctl pin ls | grep -c "Allocations: .*$peer" || true)
-    if [ "$left" != 0 ]; then
+    # The command returns when other peers have pinned everything. Under crdt, which has no membership to end, it then
+    # fails with these words; any other failure means that the peer is still needed.
+    if ! said=$(first ipfs-cluster-ctl peers rm "$peer") && [[ $said != *"cannot remove peers"* ]]; then
         echo "$said" >&2
-        echo "ipfs-cluster-$last stays: $left of its pins have no other place; the others need room, or more of them" >&2
+        echo "ipfs-cluster-$last stays" >&2
         exit 1
     fi
-    settled ipfs-cluster-ctl status --filter queued,pinning
+    # Peers of IPFS Cluster and earlier releases do not drain, and give the same answer.
+    left=$(first ipfs-cluster-ctl pin ls | grep -c "Allocations: .*$peer" || true)
+    if [ "$left" != 0 ]; then
+        echo "ipfs-cluster-$last stays: $left pins are still allocated to it; run this again when they have moved" >&2
+        exit 1
+    fi
     kube scale statefulset ipfs-cluster --replicas="$last"
     kube wait --for=delete "pod/ipfs-cluster-$last" --timeout=5m
 done

@@ -38,6 +38,7 @@ import org.pinion.spi.RepoGc;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
+import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.consensus.HistoryReport;
@@ -106,6 +107,11 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
     @Override
     public void removePeer(PeerId peer) {
         http.none("DELETE", "/peers/" + peer);
+    }
+
+    @Override
+    public Cursor<PeerRemoval.Progress> removePeer(PeerId peer, boolean force) {
+        return http.stream("DELETE", "/peers/" + peer + "?progress=true&force=" + force, PeerRecords::removal);
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ConnectGraph;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerInfo;
+import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.flow.Cursor;
 
@@ -40,6 +41,15 @@ public interface PeerCalls {
 
     /** Ends a peer's membership. */
     void removePeer(PeerId peer);
+
+    /**
+     * Ends a peer's membership and reports progress, as {@link PeerRemoval#start} does. The removal has succeeded when the
+     * cursor ends without a failure. Peers of IPFS Cluster report nothing and drain nothing.
+     */
+    default Cursor<PeerRemoval.Progress> removePeer(PeerId peer, boolean force) {
+        removePeer(peer);
+        return Cursor.empty();
+    }
 
     /** Who is connected to whom. */
     ConnectGraph graph();

@@ -26,6 +26,7 @@ import org.pinion.spi.ConnectGraph;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
+import org.pinion.spi.cluster.PeerRemoval;
 
 /** Reads peers, metrics and who is connected to whom. */
 final class PeerRecords {
@@ -173,5 +174,24 @@ final class PeerRecords {
         });
         return new ConnectGraph(
                 ApiRecords.required(it.self, "the asked peer's id"), it.names, it.ipfs, it.cluster, it.trust, it.nodes);
+    }
+
+    static PeerRemoval.Progress removal(JsonIn in) throws IOException {
+        var it = new Object() {
+            long moved;
+            long remaining;
+            long underReplicated;
+            boolean done;
+        };
+        in.object(field -> {
+            switch (field) {
+                case "moved" -> it.moved = in.number();
+                case "remaining" -> it.remaining = in.number();
+                case "under_replicated" -> it.underReplicated = in.number();
+                case "done" -> it.done = in.bool();
+                default -> {}
+            }
+        });
+        return new PeerRemoval.Progress(it.moved, it.remaining, it.underReplicated, it.done);
     }
 }

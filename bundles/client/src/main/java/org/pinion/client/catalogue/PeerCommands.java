@@ -13,15 +13,19 @@
  */
 package org.pinion.client.catalogue;
 
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.TableRows;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.command.Option;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.PeerInfo;
+import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.flow.Cursor;
 
 /** Identity, version, membership. */
 final class PeerCommands {
@@ -61,12 +65,17 @@ final class PeerCommands {
                         List.of(Argument.one("peer ID", Source.PEER)),
                         "Remove a peer from the cluster",
                         """
-                        Under raft the peer leaves the cluster and its daemon stops; it can be away. Under crdt there is no fixed \
-                        membership: this is refused, and a peer that stops is forgotten when its metrics have expired.
+                        A peer that is running is drained first: its pins are moved to other peers, and the command waits \
+                        until they are pinned there. If they cannot be, it fails with the number of pins at risk. A peer that \
+                        is unreachable is removed at once, and the pins left with too few copies are counted.
+
+                        Under raft the peer then leaves the cluster and its daemon stops. Under crdt there is no membership \
+                        to end, so the command fails after the drain: stop the peer, and it is forgotten.
                         """,
-                        List.of(Example.of("{} 12D3KooW…", "ends a membership (raft)")),
-                        List.of(),
-                        call -> call.peers().removePeer(call.peer(call.argument(0), "parsing peer ID"))),
+                        List.of(Example.of(
+                                "{} 12D3KooW…", "moves a peer's pins to others and ends its membership (raft)")),
+                        List.of(Option.flag("do not wait for the pins to move; content can be lost", "force")),
+                        PeerCommands::remove),
                 new Command<>(
                         "config diff",
                         List.of(Argument.one("peer ID", Source.PEER)),
@@ -79,6 +88,27 @@ final class PeerCommands {
                         List.of(Example.of("{} 12D3KooW…", "settings that differ between two peers and should not")),
                         List.of(),
                         PeerCommands::compare));
+    }
+
+    /** Reports on standard error only, because scripts expect no output from this command. */
+    private static void remove(CommandRun call) {
+        PeerId peer = call.peer(call.argument(0), "parsing peer ID");
+        PrintStream err = call.surroundings().progress();
+        PeerRemoval.Progress last = new PeerRemoval.Progress(0, 0, 0, false);
+        try (Cursor<PeerRemoval.Progress> removal = call.peers().removePeer(peer, call.flag("force"))) {
+            for (PeerRemoval.Progress now = removal.next(); now != null; now = removal.next()) {
+                if (now.moved() != last.moved() || now.remaining() != last.remaining()) {
+                    err.println("pins moved: " + now.moved() + ", remaining: " + now.remaining());
+                }
+                last = call.unlessInterrupted(now);
+            }
+        } finally {
+            if (last.underReplicated() > 0) {
+                err.println(
+                        "pins left with fewer complete copies than replication_factor_min: " + last.underReplicated()
+                                + "; \"status --filter queued,pinning,error\" lists those that other peers are trying to fetch");
+            }
+        }
     }
 
     private static void compare(CommandRun call) {

@@ -16,12 +16,16 @@ package org.pinion.itests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.pinion.itests.testkit.Program;
 
 /** Who gets a pin is decided alike by both kinds, and honoured by both. */
 @ExtendWith(SharedCluster.class)
@@ -90,6 +94,28 @@ class AllocationTest {
         SharedCluster.our(1).theirCtl("pin", "add", "--ns", "-r", "-1", cid).expectSuccess();
         SharedCluster.cluster().awaitPin(cid, pin -> pin.path("allocations").isEmpty());
         SharedCluster.cluster().awaitPinnedEverywhere(cid);
+    }
+
+    @Test
+    void aPinIsMovedAwayFromAPeerOfTheReferenceAndBack() throws Exception {
+        Member theirs = SharedCluster.go(0);
+        Member ours = SharedCluster.our(1);
+        String cid = SharedCluster.kubo(0).add("moved in two writes");
+        ours.ourCtl("pin", "add", "--ns", "--rmin", "1", "--rmax", "1", "--allocations", theirs.id(), cid)
+                .expectSuccess();
+        assertThat(awaitHolders(cid, 1)).containsExactly(theirs);
+
+        Program.Result drained = ours.ourCtl("peers", "rm", theirs.id());
+
+        assertThat(drained.err()).contains("pins moved: 1, remaining: 0");
+        assertThat(awaitHolders(cid, 1)).hasSize(1).doesNotContain(theirs);
+
+        ObjectNode back = (ObjectNode) ours.json("/allocations/" + cid);
+        back.putArray("allocations").add(theirs.id());
+        Path export = Files.writeString(ours.folder().resolve("back.jsonl"), back.toString());
+        ours.ourCtl("state", "import", "--replace", export.toString()).expectSuccess();
+        SharedCluster.cluster().awaitPin(cid, pin -> pin.path("allocations").equals(back.path("allocations")));
+        assertThat(awaitHolders(cid, 1)).containsExactly(theirs);
     }
 
     /** Waits until a pin is on its allocations and remote elsewhere, for everybody; gives the holders. */

@@ -21,9 +21,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.http.Route;
@@ -35,11 +37,13 @@ final class PeerRoutes {
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     private final Part<Peers> peers;
+    private final Part<PeerRemoval> removals;
     private final Executors executors;
     private final JsonFactory json = new JsonFactory();
 
     PeerRoutes(Parts parts, Executors executors) {
         peers = parts.of(Peers.class);
+        removals = parts.of(PeerRemoval.class);
         this.executors = executors;
     }
 
@@ -82,7 +86,31 @@ final class PeerRoutes {
 
     private CompletionStage<Void> remove(Exchange exchange) {
         PeerId peer = peer(exchange.request().variable("peer"));
-        return peers.call(all -> all.remove(peer)).thenCompose(done -> Replies.empty(exchange));
+        boolean force = flag(exchange, "force");
+        if (flag(exchange, "progress")) {
+            return Replies.lines(
+                    executors, Legacy.unwanted(exchange), removals.get().start(peer, force), PeerRoutes::progress);
+        }
+        if (!force) {
+            return peers.call(all -> all.remove(peer)).thenCompose(done -> Replies.empty(exchange));
+        }
+        try (Cursor<PeerRemoval.Progress> removal = removals.get().start(peer, true)) {
+            while (removal.next() != null) {
+                // reading the cursor does the work
+            }
+        }
+        return Replies.empty(exchange);
+    }
+
+    private static boolean flag(Exchange exchange, String name) {
+        return StateRoutes.flag(exchange.request(), name);
+    }
+
+    private static void progress(JsonBuffer out, PeerRemoval.Progress progress) {
+        out.raw("{\"moved\":").number(progress.moved());
+        out.raw(",\"remaining\":").number(progress.remaining());
+        out.raw(",\"under_replicated\":").number(progress.underReplicated());
+        out.raw(",\"done\":").raw(Boolean.toString(progress.done())).raw('}');
     }
 
     private static PeerId peer(String text) {

@@ -92,7 +92,7 @@ final class StateRoutes {
         }
     }
 
-    private static boolean flag(Exchange.Request request, String name) {
+    static boolean flag(Exchange.Request request, String name) {
         String text = request.parameter(name);
         return switch (text) {
             case "true" -> true;

@@ -18,6 +18,7 @@ import org.pinion.client.PeerCalls;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ConnectGraph;
 import org.pinion.spi.PeerInfo;
+import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.cluster.Versions;
@@ -52,6 +53,11 @@ record LocalPeers(Services services) implements PeerCalls {
     @Override
     public void removePeer(PeerId peer) {
         Answers.await(members().remove(peer));
+    }
+
+    @Override
+    public Cursor<PeerRemoval.Progress> removePeer(PeerId peer, boolean force) {
+        return services.get(PeerRemoval.class).start(peer, force);
     }
 
     @Override

@@ -1,0 +1,253 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Peers with IPFS nodes inside, and ways to put content on them and to see who really has its bytes. */
+final class ContentCluster implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofSeconds(90);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final Path folder;
+    private final boolean raft;
+    private final Consumer<ObjectNode> settings;
+    private final List<TestPeer> peers = new CopyOnWriteArrayList<>();
+    private final Map<TestPeer, Integer> rpcPorts = new ConcurrentHashMap<>();
+
+    /** A file that was added. */
+    record Content(String cid, byte[] bytes) {
+        @Override
+        public String toString() {
+            return cid;
+        }
+    }
+
+    /** Makes the peers' files; nothing is started. */
+    ContentCluster(int count, boolean raft, Path folder, Consumer<ObjectNode> settings) {
+        this.folder = folder;
+        this.raft = raft;
+        this.settings = settings;
+        for (int i = 0; i < count; i++) {
+            peers.add(create());
+        }
+        for (TestPeer peer : peers) {
+            peer.knows(peers);
+            if (raft) {
+                peer.changeConfiguration(json -> {
+                    ArrayNode members = json.withObject("/consensus/raft").putArray("init_peerset");
+                    peers.forEach(member -> members.add(member.id()));
+                });
+            }
+        }
+    }
+
+    private TestPeer create() {
+        String name = "peer" + rpcPorts.size();
+        int rpc = TestPeer.freePort();
+        TestPeer peer = new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
+            if (raft) {
+                RaftPeers.underRaft(json);
+            }
+            json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
+            settings.accept(json);
+        });
+        rpcPorts.put(peer, rpc);
+        return peer;
+    }
+
+    ContentCluster start() {
+        peers.forEach(TestPeer::startWithoutWaiting);
+        awaitHealthy();
+        return this;
+    }
+
+    /** Starts one more peer. */
+    TestPeer join() {
+        TestPeer peer = create();
+        peer.knows(peers);
+        peer.start("--bootstrap", peers.get(0).clusterAddress());
+        peers.add(peer);
+        awaitHealthy();
+        return peer;
+    }
+
+    /** Ends a peer for good. */
+    void discard(TestPeer peer) {
+        peers.remove(peer);
+        peer.close();
+    }
+
+    /** Waits until every peer is ready and has fresh metrics of all. */
+    void awaitHealthy() {
+        peers.forEach(peer -> RaftPeers.awaitReady(peer, LIMIT));
+        for (TestPeer peer : peers) {
+            await(peer.name() + " hears from all peers", () -> {
+                String pings = peer.get("/monitor/metrics/ping").body();
+                String tags = peer.get("/monitor/metrics/tag:group").body();
+                return peers.stream().allMatch(one -> pings.contains(one.id()) && tags.contains(one.id()))
+                        ? ""
+                        : pings + tags;
+            });
+        }
+    }
+
+    List<TestPeer> peers() {
+        return List.copyOf(peers);
+    }
+
+    TestPeer peer(int index) {
+        return peers.get(index);
+    }
+
+    /** Adds random bytes, and returns when the add is acknowledged. */
+    Content add(TestPeer through, Random random, int size, int copies, TestPeer... preferred) throws IOException {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        Path file = Files.write(folder.resolve("file"), bytes);
+        List<String> command = new ArrayList<>(List.of("add", "-Q", "--rmin", "" + copies, "--rmax", "" + copies));
+        if (preferred.length > 0) {
+            command.addAll(List.of(
+                    "--allocations", Stream.of(preferred).map(TestPeer::id).collect(Collectors.joining(","))));
+        }
+        command.add(file.toString());
+        StringBuilder cid = new StringBuilder();
+        // On a busy machine metrics expire now and then, and too few peers qualify.
+        await("the file is added", () -> {
+            Program.Result added = through.ctl(command.toArray(String[]::new));
+            if (added.exitCode() == 0) {
+                cid.append(added.out().strip());
+            }
+            return added.exitCode() == 0 ? "" : added.out() + added.err();
+        });
+        return new Content(cid.toString(), bytes);
+    }
+
+    /** The pin as a peer knows it. */
+    static JsonNode pin(TestPeer asked, Content content) throws IOException, InterruptedException {
+        return JSON.readTree(asked.get("/allocations/" + content.cid()).body());
+    }
+
+    /** The IDs of the peers that a pin is allocated to. */
+    static List<String> allocations(TestPeer asked, Content content) throws IOException, InterruptedException {
+        List<String> ids = new ArrayList<>();
+        pin(asked, content).path("allocations").forEach(id -> ids.add(id.asText()));
+        return ids;
+    }
+
+    /** The status that a peer reports for its own copy. */
+    static String status(TestPeer peer, Content content) throws IOException, InterruptedException {
+        return JSON.readTree(peer.get("/pins/" + content.cid() + "?local=true").body())
+                .path("peer_map")
+                .path(peer.id())
+                .path("status")
+                .asText();
+    }
+
+    /** Whether a peer reads all the bytes from its own store. */
+    boolean hasCopy(TestPeer peer, Content content) throws InterruptedException {
+        try {
+            return Arrays.equals(rpc(peer, "cat?offline=true&arg=" + content.cid()), content.bytes());
+        } catch (IOException brokenOff) {
+            return false;
+        }
+    }
+
+    /** The peers that read all the bytes from their own store. */
+    List<TestPeer> holders(Content content) throws InterruptedException {
+        List<TestPeer> found = new ArrayList<>();
+        for (TestPeer peer : peers) {
+            if (hasCopy(peer, content)) {
+                found.add(peer);
+            }
+        }
+        return found;
+    }
+
+    /** Waits until exactly the allocated peers report {@code pinned}, they are enough, and no move is under way. */
+    void awaitReplicated(Content content) {
+        await(content + " is replicated", () -> {
+            JsonNode pin = pin(peers.get(0), content);
+            List<String> pinned = new ArrayList<>();
+            for (TestPeer peer : peers) {
+                if (status(peer, content).equals("pinned")) {
+                    pinned.add(peer.id());
+                }
+            }
+            boolean settled = Set.copyOf(pinned).equals(Set.copyOf(allocations(peers.get(0), content)))
+                    && pinned.size() >= pin.path("replication_factor_min").asInt(1)
+                    && pinned.size() <= pin.path("replication_factor_max").asInt();
+            return settled ? "" : "pinned at " + pinned + ": " + pin;
+        });
+    }
+
+    /** Collects garbage at every peer. */
+    void collectGarbage() throws IOException, InterruptedException {
+        for (TestPeer peer : peers) {
+            rpc(peer, "repo/gc");
+        }
+    }
+
+    /** Calls a peer's Kubo RPC API. */
+    byte[] rpc(TestPeer peer, String command) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + rpcPorts.get(peer) + "/api/v0/" + command))
+                .timeout(Duration.ofSeconds(30))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray()).body();
+    }
+
+    void await(String what, Await.Condition condition) {
+        Await.until(what, LIMIT, condition, this::logs);
+    }
+
+    String logs() {
+        return peers.stream().map(TestPeer::log).collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    public void close() {
+        rpcPorts.keySet().forEach(TestPeer::close);
+    }
+}

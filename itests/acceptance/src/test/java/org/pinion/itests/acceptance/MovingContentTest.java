@@ -1,0 +1,174 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Under CRDT, content survives whatever changes its allocations, with a garbage collection on every peer afterwards. */
+class MovingContentTest {
+    @TempDir
+    static Path folder;
+
+    private static final Random RANDOM = new Random(1);
+    private static final int METRICS = TestPeer.freePort();
+    private static final int SMALL_STORE_BYTES = 2_000_000;
+    private static ContentCluster cluster;
+    private static TestPeer a;
+    private static TestPeer b;
+    /** Its store takes small files only. */
+    private static TestPeer small;
+
+    @BeforeAll
+    static void start() {
+        cluster = new ContentCluster(
+                3, false, folder, json -> json.withObject("/cluster").put("disable_repinning", false));
+        a = cluster.peer(0);
+        b = cluster.peer(1);
+        small = cluster.peer(2);
+        small.changeConfiguration(
+                json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "2MB"));
+        b.changeConfiguration(json -> json.withObject("/observations/metrics")
+                .put("enable_stats", true)
+                .put("prometheus_endpoint", "/ip4/127.0.0.1/tcp/" + METRICS));
+        cluster.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aHolderThatWasPausedUntilItsPinsMovedStillSuppliesThem() throws Exception {
+        Content content = cluster.add(a, RANDOM, 100_000, 1, b);
+        cluster.awaitReplicated(content);
+
+        Program.signal("STOP", b.pid());
+        try {
+            cluster.await(
+                    "the pin gets another peer",
+                    () -> ContentCluster.allocations(a, content).equals(List.of(b.id())) ? "not yet" : "");
+            assertThat(ContentCluster.allocations(a, content)).hasSize(2).endsWith(b.id());
+        } finally {
+            Program.signal("CONT", b.pid());
+        }
+        cluster.collectGarbage();
+
+        cluster.awaitReplicated(content);
+        cluster.collectGarbage();
+        assertThat(cluster.holders(content)).isNotEmpty();
+        cluster.awaitHealthy();
+    }
+
+    @Test
+    void anOldExportLeavesContentWhereItIsNow() throws Exception {
+        Content content = cluster.add(a, RANDOM, 100_000, 1, b);
+        cluster.awaitReplicated(content);
+        String old = ContentCluster.pin(a, content).toString().replace(b.id(), a.id());
+
+        a.ctlWithInput(old, "state", "import").expectSuccess();
+        cluster.collectGarbage();
+
+        assertThat(ContentCluster.allocations(a, content)).containsExactly(b.id());
+        assertThat(cluster.hasCopy(b, content)).isTrue();
+    }
+
+    @Test
+    void reducingTheCopiesKeepsTheCompleteOne() throws Exception {
+        Content content = cluster.add(a, RANDOM, 2 * SMALL_STORE_BYTES, 1, b);
+        cluster.awaitReplicated(content);
+        ObjectNode both = savedPin(content, 2);
+        both.putArray("allocations").add(small.id()).add(b.id());
+        a.ctlWithInput(both.toString(), "state", "import", "--replace").expectSuccess();
+
+        a.ctl("pin", "add", "--rmin", "1", "--rmax", "1", content.cid()).expectSuccess();
+
+        assertThat(ContentCluster.allocations(a, content)).hasSize(1).doesNotContain(small.id());
+        cluster.collectGarbage();
+        assertThat(cluster.holders(content)).isNotEmpty();
+    }
+
+    @Test
+    void aFormerHolderKeepsItsCopyThroughARestartAndATrackerSwapUntilThePinIsReplicated() throws Exception {
+        Content content = cluster.add(a, RANDOM, 100_000, 1, b);
+        cluster.awaitReplicated(content);
+
+        // Peers of ours never drop a holder in one write, so the state that this leaves is made by hand.
+        a.ctl("pin", "rm", content.cid()).expectSuccess();
+        cluster.await(
+                "b has unpinned it", () -> ContentCluster.status(b, content).equals("unpinned") ? "" : "not yet");
+        cluster.rpc(b, "pin/add?arg=" + content.cid());
+        ObjectNode elsewhere = savedPin(content, 5);
+        elsewhere
+                .putArray("allocations")
+                .add(PeerId.of(PrivateKey.generate(KeyType.ED25519)).toString());
+        a.ctlWithInput(elsewhere.toString(), "state", "import").expectSuccess();
+        b.stop();
+        b.start();
+        awaitRetained(true);
+        b.service("shell", "-c", "cluster:swap pintracker map").expectSuccess();
+        awaitRetained(true);
+        cluster.collectGarbage();
+        assertThat(ContentCluster.status(b, content)).isEqualTo("remote");
+        assertThat(cluster.hasCopy(b, content)).isTrue();
+
+        cluster.awaitHealthy();
+        a.ctl("pin", "add", "--rmin", "1", "--rmax", "1", "--allocations", a.id(), content.cid())
+                .expectSuccess();
+        awaitRetained(false);
+        cluster.await("only the new holder has it", () -> {
+            cluster.collectGarbage();
+            return cluster.holders(content).equals(List.of(a)) ? "" : "not yet";
+        });
+    }
+
+    private static void awaitRetained(boolean some) {
+        cluster.await("b retains " + (some ? "a copy" : "nothing"), () -> {
+            String line = Rest.send("GET", METRICS, "/metrics")
+                    .body()
+                    .lines()
+                    .filter(metric -> metric.startsWith("pinion_pins_retained"))
+                    .findFirst()
+                    .orElse("no metric");
+            return line.endsWith(some ? " 1.0" : " 0.0") ? "" : line;
+        });
+    }
+
+    private static ObjectNode savedPin(Content content, int copies) {
+        return new ObjectMapper()
+                .createObjectNode()
+                .put("cid", content.cid())
+                .put("type", "pin")
+                .put("max_depth", -1)
+                .put("replication_factor_min", copies)
+                .put("replication_factor_max", copies);
+    }
+}

@@ -1,0 +1,146 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestPeer;
+
+/** One Raft cluster with default repinning shrinks from five peers to one, in each of the ways in which a peer can go. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RemovingPeersTest {
+    @TempDir
+    static Path folder;
+
+    private static final Random RANDOM = new Random(1);
+    private static ContentCluster cluster;
+    private static TestPeer first;
+
+    @BeforeAll
+    static void start() {
+        cluster = new ContentCluster(5, true, folder, json -> {});
+        cluster.peer(3).changeConfiguration(json -> json.withObject("/cluster").put("leave_on_shutdown", true));
+        first = cluster.start().peer(0);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void aPeerWhosePinsHaveNoOtherPlaceIsNotRemoved() throws Exception {
+        Content content = cluster.add(first, RANDOM, 1000, 5);
+        cluster.awaitReplicated(content);
+
+        Program.Result refused = first.ctl("peers", "rm", cluster.peer(4).id());
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.out()).contains("was not removed: 1 pin would", content.cid(), "--force");
+        assertThat(ContentCluster.allocations(first, content)).hasSize(5);
+        first.ctl("pin", "rm", content.cid()).expectSuccess();
+    }
+
+    @Test
+    @Order(2)
+    void aLivePeerEndsOnlyWhenOthersHaveAllItsContent() throws Exception {
+        TestPeer leaving = cluster.peer(4);
+        List<Content> contents = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            contents.add(cluster.add(first, RANDOM, 20_000_000, 1, leaving));
+        }
+
+        Program.Result removed = first.ctl("peers", "rm", leaving.id());
+
+        assertThat(removed.expectSuccess()).isEmpty();
+        assertThat(removed.err()).contains("pins moved: 3, remaining: 0");
+        for (Content content : contents) {
+            assertThat(cluster.holders(content)).anyMatch(holder -> holder != leaving);
+        }
+        leaving.awaitEnd();
+        cluster.discard(leaving);
+        cluster.collectGarbage();
+        for (Content content : contents) {
+            assertThat(cluster.holders(content)).isNotEmpty();
+            assertThat(ContentCluster.allocations(first, content)).doesNotContain(leaving.id());
+            first.ctl("pin", "rm", content.cid()).expectSuccess();
+        }
+        for (TestPeer peer : cluster.peers()) {
+            cluster.await(
+                    peer.name() + " forgets the removed peer",
+                    () -> Files.readString(peer.folder().resolve("peerstore")).contains(leaving.id())
+                            ? "it is in the peerstore"
+                            : "");
+        }
+    }
+
+    @Test
+    @Order(3)
+    void leaveOnShutdownMovesThePinsFirst() throws Exception {
+        TestPeer leaving = cluster.peer(3);
+        Content content = cluster.add(first, RANDOM, 5_000_000, 1, leaving);
+
+        leaving.stop();
+        cluster.discard(leaving);
+        cluster.collectGarbage();
+
+        assertThat(cluster.holders(content)).as(leaving::log).isNotEmpty();
+        cluster.await(
+                "it is no member", () -> first.get("/health/raft").body().contains(leaving.id()) ? leaving.log() : "");
+        first.ctl("pin", "rm", content.cid()).expectSuccess();
+    }
+
+    @Test
+    @Order(4)
+    void aDeadPeerIsRemovedAtOnceAndThePinsLeftShortAreCounted() throws Exception {
+        TestPeer dead = cluster.peer(2);
+        Content content = cluster.add(first, RANDOM, 100_000, 2, dead, cluster.peer(1));
+        cluster.awaitReplicated(content);
+        cluster.discard(dead);
+
+        Program.Result removed = first.ctl("peers", "rm", dead.id());
+
+        removed.expectSuccess();
+        assertThat(removed.err()).contains("fewer complete copies than replication_factor_min: 1");
+        cluster.awaitReplicated(content);
+    }
+
+    @Test
+    @Order(5)
+    void forceRemovesAPeerWhosePinsHaveNoOtherPlace() {
+        TestPeer leaving = cluster.peer(1);
+        assertThat(first.ctl("peers", "rm", leaving.id()).exitCode()).isNotZero();
+
+        Program.Result removed = first.ctl("peers", "rm", "--force", leaving.id());
+
+        removed.expectSuccess();
+        assertThat(removed.err()).contains("fewer complete copies than replication_factor_min: 1");
+        leaving.awaitEnd();
+    }
+}
