@@ -51,6 +51,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.ipfsconnector.embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.datastore.rocksdb</artifactId>
     </dependency>
     <dependency>

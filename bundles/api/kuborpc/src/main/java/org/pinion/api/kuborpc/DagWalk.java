@@ -26,7 +26,8 @@ import org.pinion.ipld.multiformats.Multihash;
 
 /** Visits the blocks of a DAG depth first, parents before children. Holds the links of the nodes above. For one thread. */
 final class DagWalk {
-    private static final int MAX_DEPTH = 10_000;
+    /** Links that wait for their turn, in all nodes above together. */
+    private static final int MAX_PENDING_LINKS = 1_000_000;
 
     private final BlockSource blocks;
     private final Seen seen;
@@ -54,6 +55,7 @@ final class DagWalk {
     void run(Cid root, Visitor visitor) throws IOException {
         Deque<Iterator<Cid>> above = new ArrayDeque<>();
         above.push(List.of(root).iterator());
+        long pending = 1;
         while (!above.isEmpty()) {
             Iterator<Cid> links = above.peek();
             if (!links.hasNext()) {
@@ -61,6 +63,7 @@ final class DagWalk {
                 continue;
             }
             Cid cid = links.next();
+            pending--;
             if ((!repeat && !seen.add(cid)) || !there.test(cid)) {
                 continue;
             }
@@ -68,11 +71,27 @@ final class DagWalk {
             visitor.block(cid, data);
             List<Cid> below = links(cid, data);
             if (!below.isEmpty()) {
-                if (above.size() >= MAX_DEPTH) {
-                    throw new KuboException("the DAG at " + cid + " is deeper than " + MAX_DEPTH + " levels");
-                }
+                pending += below.size();
+                checkLimits(cid, above.size(), pending);
                 above.push(below.iterator());
             }
+        }
+    }
+
+    /**
+     * Fails if a walk may not follow the links of a block.
+     *
+     * @param levels of blocks from the root to this one, both included
+     * @param pending links that the walk has yet to follow
+     */
+    static void checkLimits(Cid cid, int levels, long pending) {
+        if (levels >= DagLinks.MAX_DEPTH) {
+            throw new KuboException(
+                    "the DAG is deeper than the limit of " + DagLinks.MAX_DEPTH + " levels at block " + cid);
+        }
+        if (pending > MAX_PENDING_LINKS) {
+            throw new KuboException("the blocks above " + cid + " have more than " + MAX_PENDING_LINKS
+                    + " links left to follow, which is more than one request may keep in memory; ask for its parts");
         }
     }
 

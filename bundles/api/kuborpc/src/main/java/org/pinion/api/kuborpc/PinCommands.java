@@ -32,6 +32,7 @@ import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.ipfsnode.NodeIntegrity;
 
 /** The node's own pins, not the cluster's. */
 final class PinCommands {
@@ -50,7 +51,7 @@ final class PinCommands {
                 Command.of("pin/rm", this::remove, "recursive"),
                 Command.of("pin/update", this::update, "unpin"),
                 Command.of("pin/ls", new PinListing(node)::list, "type", "quiet", "name", "stream", "names"),
-                Command.of("pin/verify", this::verify, "verbose", "quiet"));
+                Command.of("pin/verify", call -> VerifyCommands.pins(node, call), "verbose", "quiet"));
     }
 
     private static Pin pin(Cid cid, boolean recursive) {
@@ -63,6 +64,13 @@ final class PinCommands {
 
     private IpfsPinStatus status(Cid cid, boolean recursive, KuboCall call) {
         return status(node, cid, recursive, call);
+    }
+
+    /** As {@link #status}, but a damaged pin counts, so that it can be removed and is not replaced by mistake. */
+    private IpfsPinStatus recorded(Cid cid, boolean recursive, KuboCall call) {
+        return node.blocks() instanceof NodeIntegrity integrity
+                ? integrity.recordedStatus(cid)
+                : status(cid, recursive, call);
     }
 
     /** How the node holds a CID, looked up in one way. */
@@ -106,7 +114,7 @@ final class PinCommands {
     private void check(List<Cid> roots, boolean recursive, KuboCall call, Progress out)
             throws IOException, InterruptedException {
         for (Cid root : roots) {
-            if (!recursive && status(root, true, call) == IpfsPinStatus.RECURSIVE) {
+            if (!recursive && recorded(root, true, call) == IpfsPinStatus.RECURSIVE) {
                 throw new KuboException("pin: " + root + " already pinned recursively");
             }
         }
@@ -180,11 +188,11 @@ final class PinCommands {
             roots = ContentPath.resolve(call.args("ipfs-path"), blocks);
         }
         for (Cid root : roots) {
-            boolean whole = status(root, true, call) == IpfsPinStatus.RECURSIVE;
+            boolean whole = recorded(root, true, call) == IpfsPinStatus.RECURSIVE;
             if (whole && !recursive) {
                 throw new KuboException(root + " is pinned recursively");
             }
-            if (!whole && status(root, false, call) != IpfsPinStatus.DIRECT) {
+            if (!whole && recorded(root, false, call) != IpfsPinStatus.DIRECT) {
                 String which = roots.size() == 1 ? "" : ": " + root + "; nothing was unpinned";
                 throw new KuboException("not pinned or pinned indirectly" + which);
             }
@@ -204,7 +212,7 @@ final class PinCommands {
         try (Fetcher blocks = new Fetcher(node, call)) {
             Cid from = ContentPath.resolve(args.get(0), blocks);
             Cid to = ContentPath.resolve(args.get(1), blocks);
-            if (status(from, true, call) != IpfsPinStatus.RECURSIVE) {
+            if (recorded(from, true, call) != IpfsPinStatus.RECURSIVE) {
                 throw new KuboException("'from' cid was not recursively pinned already");
             }
             if (!from.equals(to)) {
@@ -224,28 +232,5 @@ final class PinCommands {
             }
             Reply.single(call, Json.object("Pins", List.of(cids.of(from), cids.of(to))));
         }
-    }
-
-    private void verify(KuboCall call) throws IOException {
-        boolean verbose = call.flag("verbose", false);
-        Reply.Values out = Reply.values(call);
-        PinListing.forEach(node, IpfsPinStatus.RECURSIVE, root -> {
-            List<Object> bad = new ArrayList<>();
-            try (Fetcher blocks = new Fetcher(node, call.deadline(), true)) {
-                new DagWalk(blocks, new Seen(), false).run(root, (cid, data) -> {
-                    if (!cid.multihash().matches(data)) {
-                        throw new KuboException("block " + cid + " was corrupt");
-                    }
-                });
-            } catch (KuboException e) {
-                bad.add(Json.object("Cid", root.toString(), "Err", String.valueOf(e.getMessage())));
-            }
-            if (!bad.isEmpty()) {
-                out.put(Json.object("Cid", root.toString(), "Ok", false, "BadNodes", bad));
-            } else if (verbose) {
-                out.put(Json.object("Cid", root.toString(), "Ok", true));
-            }
-        });
-        out.flush();
     }
 }

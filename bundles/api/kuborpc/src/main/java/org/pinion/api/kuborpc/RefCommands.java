@@ -28,8 +28,6 @@ import org.pinion.spi.http.CidText;
 
 /** Links of blocks. */
 final class RefCommands {
-    private static final int MAX_DEPTH = 10_000;
-
     private final Node node;
 
     RefCommands(Node node) {
@@ -70,7 +68,7 @@ final class RefCommands {
     private void refs(KuboCall call) throws IOException {
         boolean recursive = call.flag("recursive", false);
         int depth = call.integer("max-depth", -1);
-        depth = !recursive ? 1 : depth < 0 ? MAX_DEPTH : depth;
+        depth = !recursive ? 1 : depth < 0 ? Integer.MAX_VALUE : depth;
         String format = call.option("format", "<dst>");
         if (call.flag("edges", false)) {
             if (!format.equals("<dst>")) {
@@ -101,9 +99,9 @@ final class RefCommands {
     private static void walk(Cid root, Shown shown, @Nullable Seen seen, Fetcher blocks, Reply.Values out)
             throws IOException {
         Deque<Iterator<Edge>> above = new ArrayDeque<>();
-        if (shown.depth() > 0) {
-            above.push(edges(root, blocks.get(root)).iterator());
-        }
+        List<Edge> first = shown.depth() > 0 ? edges(root, blocks.get(root)) : List.of();
+        above.push(first.iterator());
+        long pending = first.size();
         while (!above.isEmpty()) {
             Iterator<Edge> links = above.peek();
             if (!links.hasNext()) {
@@ -111,12 +109,18 @@ final class RefCommands {
                 continue;
             }
             Edge edge = links.next();
+            pending--;
             if (seen != null && !seen.add(edge.to())) {
                 continue;
             }
             out.put(Json.object("Ref", shown.text(edge), "Err", ""));
             if (above.size() < shown.depth()) {
-                above.push(edges(edge.to(), blocks.get(edge.to())).iterator());
+                List<Edge> below = edges(edge.to(), blocks.get(edge.to()));
+                if (!below.isEmpty()) {
+                    pending += below.size();
+                    DagWalk.checkLimits(edge.to(), above.size() + 1, pending);
+                    above.push(below.iterator());
+                }
             }
         }
     }

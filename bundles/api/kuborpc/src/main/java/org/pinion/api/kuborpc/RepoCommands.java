@@ -33,7 +33,7 @@ final class RepoCommands {
                 Command.of("repo/stat", this::stat, "size-only", "human"),
                 Command.of("stats/repo", this::stat, "size-only", "human"),
                 Command.of("repo/gc", this::collect, "stream-errors", "quiet", "silent"),
-                Command.of("repo/verify", this::verify),
+                Command.of("repo/verify", call -> VerifyCommands.repo(node, call)),
                 Command.of(
                         "repo/version", call -> Reply.single(call, Json.object("Version", NodeCommands.REPO_VERSION))));
     }
@@ -61,11 +61,13 @@ final class RepoCommands {
         boolean silent = call.flag("silent", false);
         Reply.Values out = Reply.values(call);
         int failures = 0;
+        String lastError = "";
         try (Cursor<RepoGc.Removed> removed = node.repo().collectGarbage()) {
             for (RepoGc.Removed one = removed.next(); one != null; one = removed.next()) {
                 Cid cid = one.cid();
                 if (!one.error().isEmpty()) {
                     failures++;
+                    lastError = one.error();
                     if (streamErrors) {
                         out.put(Json.object("Error", one.error()));
                     }
@@ -75,32 +77,8 @@ final class RepoCommands {
             }
         }
         if (failures > 0) {
-            throw new KuboException("encountered " + failures + " errors during gc run");
+            throw new KuboException("encountered " + failures + " errors during gc run: " + lastError);
         }
-        out.flush();
-    }
-
-    private void verify(KuboCall call) throws IOException {
-        Reply.Values out = Reply.values(call);
-        long seen = 0;
-        long bad = 0;
-        try (Cursor<Cid> all = node.blocks().list()) {
-            for (Cid cid = all.next(); cid != null; cid = all.next()) {
-                call.deadline().left();
-                byte[] data = node.blocks().get(cid);
-                if (data != null && !cid.multihash().matches(data)) {
-                    bad++;
-                    out.put(Json.object(
-                            "Msg", "block " + cid + " was corrupt (its bytes do not match)", "Progress", 0));
-                }
-                seen++;
-                out.put(Json.object("Msg", "", "Progress", seen));
-            }
-        }
-        if (bad > 0) {
-            throw new KuboException("verify complete, " + bad + " blocks corrupt");
-        }
-        out.put(Json.object("Msg", "verify complete, all blocks validated.", "Progress", 0));
         out.flush();
     }
 }

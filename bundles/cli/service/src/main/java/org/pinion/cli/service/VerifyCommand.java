@@ -15,17 +15,19 @@ package org.pinion.cli.service;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
-import org.pinion.ipld.multiformats.Multihash;
+import java.util.function.Consumer;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.OfflineCheck;
 import org.pinion.spi.datastore.OfflineCheck.Finding;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsnode.OfflineBlockCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,7 +57,9 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Option(
             names = "--blocks",
-            description = "read the blocks of the embedded IPFS node, too, and compare their hashes")
+            description =
+                    "also hash the blocks of the embedded IPFS node and check that its pins are complete; damage is"
+                            + " repaired from other holders after the next start")
     private boolean blocks;
 
     private int left;
@@ -64,11 +68,13 @@ final class VerifyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintStream out = parent.program.surroundings.out();
         parent.open(consensus, "verifying state", (files, store) -> {
-            tell(out, "datastore", rows(store));
+            checkDatastore(out, store);
             for (OfflineCheck check : ServiceLoader.load(OfflineCheck.class)) {
-                tell(out, check.subject(), check.check(store, !dryRun));
+                tell(out, check.subject(), findings(check, store));
             }
-            store.sync();
+            if (!dryRun) {
+                store.sync();
+            }
         });
         return left == 0 ? 0 : 1;
     }
@@ -83,33 +89,47 @@ final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    /** The engine compares checksums when it reads. */
-    private List<Finding> rows(Datastore store) {
-        List<Finding> findings = new ArrayList<>();
-        for (Space space : Space.values()) {
-            if (space == Space.BLOCKS && !blocks) {
-                continue;
-            }
-            long damaged = 0;
-            try (Cursor<Row> rows = store.scan(space, new byte[0], null)) {
-                for (Row row = rows.next(); row != null; row = rows.next()) {
-                    damaged += space == Space.BLOCKS && isDamaged(row) ? 1 : 0;
-                }
-            }
-            if (damaged > 0) {
-                findings.add(new Finding(
-                        damaged + " blocks are damaged; remove what has them from the IPFS node, and pin it again",
-                        false));
-            }
+    private List<Finding> findings(OfflineCheck check, Datastore store) {
+        try {
+            return check.check(store, !dryRun);
+        } catch (CorruptDataException corrupt) {
+            return List.of(new Finding("cannot be checked: " + corrupt.getMessage(), false));
         }
-        return findings;
     }
 
-    private static boolean isDamaged(Row row) {
-        try {
-            return !Multihash.ofBytes(row.key()).matches(row.value());
-        } catch (IllegalArgumentException e) {
-            return true;
+    private void checkDatastore(PrintStream out, Datastore store) {
+        int before = left;
+        Consumer<String> report = text -> tell(out, "datastore", List.of(new Finding(text, false)));
+        Optional<OfflineBlockCheck> node =
+                blocks ? ServiceLoader.load(OfflineBlockCheck.class).findFirst() : Optional.empty();
+        node.ifPresent(check -> check.check(store, !dryRun, report));
+        for (Space space : Space.values()) {
+            // blocks are most of the data, so they are read once at most
+            if (space != Space.BLOCKS || (blocks && node.isEmpty())) {
+                readRows(store, space, report);
+            }
+        }
+        if (left == before) {
+            tell(out, "datastore", List.of());
+        }
+    }
+
+    /** The engine compares checksums when it reads. */
+    private static void readRows(Datastore store, Space space, Consumer<String> report) {
+        long corrupt = 0;
+        String first = "";
+        try (Cursor<Row> rows = store.scan(space, new byte[0], null)) {
+            boolean more = true;
+            while (more) {
+                try {
+                    more = rows.next() != null;
+                } catch (CorruptDataException e) {
+                    first = corrupt++ == 0 ? String.valueOf(e.getMessage()) : first;
+                }
+            }
+        }
+        if (corrupt > 0) {
+            report.accept(corrupt + " rows or ranges of rows in " + space + " are corrupt; the first: " + first);
         }
     }
 }

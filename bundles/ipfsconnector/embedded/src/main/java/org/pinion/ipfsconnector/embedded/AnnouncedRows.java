@@ -195,11 +195,22 @@ final class AnnouncedRows {
         switch (round.strategy()) {
             case NONE -> {}
             case ROOTS -> fill(rows, storage.pins().list().map(Pins.Root::cid), check);
-            case PINNED -> new PinnedBlocks(storage.blocks(), rows, check).mark(storage.pins());
+            case PINNED -> fillPinned(rows, storage, check);
             case ALL -> fill(rows, storage.blocks().list(), check);
         }
         datastore.write(
                 new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.ROUND, round.value()), Durability.LATER);
+    }
+
+    private static void fillPinned(Marks rows, Storage storage, Runnable check) {
+        PinScan scan = new PinScan(storage.blocks(), cid -> {
+            check.run();
+            if (cid.multihash().code() != Multihash.IDENTITY) {
+                rows.put(cid.multihash(), Marks.HELD);
+            }
+        });
+        storage.health().scanAll(scan, (root, result) -> {});
+        rows.flush();
     }
 
     private static void fill(Marks rows, Cursor<Cid> from, Runnable check) {

@@ -20,15 +20,19 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
 
 /**
  * Blocks of finished adds whose pins are still on their way through the cluster: no collection takes them until the pin
- * has come, or for an hour. Each block has one row with the number of the last add that brought it, so that a pin lets go
+ * has come, or for an hour. The rows survive a restart, which begins the hour anew, because the pin may be in the pin
+ * set without having reached this node. Each block has one row with the number of the last add that brought it, so that a pin lets go
  * what its own add brought, or an earlier one, but nothing of a later add that has blocks in common with it.
  *
  * <p>A large add comes in several streams, one after the other, and its pin after the last, which may take longer than an
@@ -41,6 +45,8 @@ final class Awaited {
 
     /** The next stream of an add begins so soon after the one before; in between, slow peers are waited for. */
     private static final long NEXT_STREAM_NANOS = 300_000_000_000L;
+
+    private static final long NONE = Long.MIN_VALUE;
 
     private final Datastore datastore;
     private final LongSupplier nanoTime;
@@ -60,6 +66,19 @@ final class Awaited {
         this.datastore = datastore;
         this.nanoTime = nanoTime;
         this.gate = gate;
+        try (Cursor<Row> rows = rows()) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                lastAdd = Math.max(lastAdd, ByteBuffer.wrap(row.value()).getLong());
+            }
+        }
+        if (lastAdd > 0) {
+            long now = nanoTime.getAsLong();
+            adds.add(new Adds(lastAdd, now, now + LONGEST_NANOS));
+        }
+    }
+
+    private Cursor<Row> rows() {
+        return ReadableRows.of(datastore, NodeRows.from(NodeRows.AWAITED), row -> row);
     }
 
     /** A stream of blocks begins; gives what {@link #ended} wants to know. */
@@ -131,14 +150,23 @@ final class Awaited {
 
     /** Whether the pin of a root would let something go. */
     boolean isFor(Cid root) {
-        return datastore.contains(Space.NODE, NodeRows.awaited(root.multihash()));
+        return numberOf(root) != NONE;
+    }
+
+    /** The number of the last add that brought a block. An unreadable row counts as held by the oldest add. */
+    private long numberOf(Cid block) {
+        try {
+            byte[] value = datastore.get(Space.NODE, NodeRows.awaited(block.multihash()));
+            return value == null ? NONE : ByteBuffer.wrap(value).getLong();
+        } catch (CorruptDataException corrupt) {
+            return 0;
+        }
     }
 
     /** A pin is written: lets go what its add brought. */
     void pinned(Cid root, Kept reached) {
-        byte[] value = datastore.get(Space.NODE, NodeRows.awaited(root.multihash()));
-        if (value != null) {
-            long number = ByteBuffer.wrap(value).getLong();
+        long number = numberOf(root);
+        if (number != NONE) {
             reached.forEach(datastore, some -> letGo(some, number));
         }
     }
@@ -148,10 +176,9 @@ final class Awaited {
         gate.lock();
         try {
             for (Cid cid : some) {
-                byte[] key = NodeRows.awaited(cid.multihash());
-                byte[] value = datastore.get(Space.NODE, key);
-                if (value != null && ByteBuffer.wrap(value).getLong() <= upTo) {
-                    batch.delete(Space.NODE, key);
+                long number = numberOf(cid);
+                if (number != NONE && number <= upTo) {
+                    batch.delete(Space.NODE, NodeRows.awaited(cid.multihash()));
                 }
             }
             datastore.write(batch, Durability.LATER);
@@ -164,8 +191,17 @@ final class Awaited {
         return now - some.untilNanos() > 0 && running.stream().noneMatch(begun -> goesOn(some, begun));
     }
 
+    /** Removes the rows of adds whose pins did not come in time. */
+    void expire() {
+        try (Cursor<Row> rows = rows()) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                holds(row);
+            }
+        }
+    }
+
     /** Whether a block with that row is still held; else the row is removed. */
-    boolean holds(Datastore.Row row) {
+    boolean holds(Row row) {
         gate.lock();
         try {
             long now = nanoTime.getAsLong();

@@ -38,7 +38,7 @@ final class BlockWriter {
      */
     static void write(Cursor<Block> from, Blockstore store, BooleanSupplier stop) {
         boolean isOurs = from instanceof BlocksMadeHere;
-        Kept kept = store.keep();
+        Kept kept = store.holds().keep();
         long begun = store.awaited().begun();
         boolean complete = false;
         try {
@@ -64,15 +64,16 @@ final class BlockWriter {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, "a stream of blocks had none in it");
             }
             put(group, store, kept, total);
+            if (!stop.getAsBoolean()) {
+                // before the sync: the hold must survive every crash that the acknowledged blocks survive
+                store.awaited().hold(kept);
+            }
             store.sync();
             complete = !stop.getAsBoolean();
         } finally {
             store.awaited().ended(begun, complete);
-            if (complete) {
-                store.releaseWhenPinned(kept);
-            } else {
-                // nothing will pin what is left of an add that failed or was given up
-                store.release(kept);
+            kept.close();
+            if (!complete) {
                 store.settle();
             }
         }

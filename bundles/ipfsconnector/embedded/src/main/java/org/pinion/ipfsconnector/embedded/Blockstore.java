@@ -29,6 +29,7 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -53,10 +54,11 @@ final class Blockstore {
     private final Consumer<Cid> news;
 
     private final ReentrantLock gate = new ReentrantLock();
-    private final Set<Kept> keeps = new HashSet<>();
+    private final Damage damage;
+    private final BlockReader reader;
+    private final Holds holds;
     private final Awaited awaited;
-    private long nextKeep;
-    private boolean collecting;
+    private volatile boolean closed;
     /** Takes back the rows of blocks that the datastore refused; stays until the disk has room for that. */
     private @Nullable Runnable undo;
 
@@ -67,29 +69,50 @@ final class Blockstore {
     private volatile long blocks;
 
     /**
-     * Opens the blocks of a datastore; what a stopped peer held is let go.
+     * Opens the blocks of a datastore; what the unfinished adds and pins of a stopped peer held is let go.
      *
      * @param limit how much may be stored
      * @param news hears of every new block, on the thread that put it
      */
-    Blockstore(Datastore datastore, StorageLimit limit, LongSupplier nanoTime, Consumer<Cid> news) {
+    Blockstore(Datastore datastore, StorageLimit limit, Damage damage, LongSupplier nanoTime, Consumer<Cid> news) {
         this.datastore = datastore;
         this.limit = limit;
-        awaited = new Awaited(datastore, nanoTime, gate);
+        this.damage = damage;
         this.news = news;
-        byte[] stat = datastore.get(Space.NODE, NodeRows.STAT);
-        if (stat != null) {
-            ByteBuffer in = ByteBuffer.wrap(stat);
-            bytes = in.getLong();
-            blocks = in.getLong();
-        }
+        reader = new BlockReader(datastore, damage, gate, () -> unsettled);
+        holds = new Holds(datastore, gate);
+        awaited = new Awaited(datastore, nanoTime, gate);
+        loadCounts();
         datastore.write(
                 new WriteBatch()
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))
-                        .deleteRange(Space.NODE, NodeRows.from(NodeRows.AWAITED), NodeRows.to(NodeRows.AWAITED))
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
                 Durability.LATER);
         dropUnsettled();
+    }
+
+    private void loadCounts() {
+        try {
+            byte[] stat = datastore.get(Space.NODE, NodeRows.STAT);
+            if (stat != null) {
+                ByteBuffer in = ByteBuffer.wrap(stat);
+                bytes = in.getLong();
+                blocks = in.getLong();
+            }
+        } catch (CorruptDataException corrupt) {
+            recount(NodeRows.BLOCK);
+            recount(NodeRows.UNSETTLED);
+        }
+    }
+
+    private void recount(byte prefix) {
+        try (Cursor<Entry> all =
+                ReadableRows.of(datastore, NodeRows.from(prefix), row -> NodeRows.entry(row.value()))) {
+            for (Entry entry = all.next(); entry != null; entry = all.next()) {
+                bytes += entry.bytes();
+                blocks++;
+            }
+        }
     }
 
     /** Removes blocks that a crash came before: no pin needs them, and they may be here or not. */
@@ -123,47 +146,50 @@ final class Blockstore {
         return blocks;
     }
 
-    /** The local block, or null. */
+    /** The local block; null if it is absent or damaged. */
     byte @Nullable [] get(Cid cid) {
         Multihash hash = cid.multihash();
-        return hash.code() == Multihash.IDENTITY ? hash.digest() : datastore.get(Space.BLOCKS, hash.bytes());
+        if (hash.code() == Multihash.IDENTITY) {
+            return hash.digest();
+        }
+        return damage.hasBlock(hash) ? null : reader.read(hash, true);
     }
 
-    /** What is known of a local block without reading it, or null when it is not here. */
+    /** As {@link #get}, but compares the hash, and reads a damaged block too: its file may have been restored. */
+    byte @Nullable [] verify(Multihash hash) {
+        byte[] data = reader.read(hash, false);
+        if (data != null && damage.hasBlock(hash)) {
+            damage.removeBlock(hash);
+            news.accept(Cid.v1(Cid.RAW, hash));
+        }
+        return data;
+    }
+
+    /** What is known of a local block without reading it; null if it is absent or known to be damaged. */
     @Nullable
     Entry entry(Multihash hash) {
-        Entry settled = settledEntry(hash);
-        if (settled != null || !unsettled) {
-            return settled;
-        }
-        byte[] value = datastore.get(Space.NODE, NodeRows.unsettled(hash));
-        if (value == null) {
-            // it may have become settled between the looks
-            return settledEntry(hash);
-        }
-        // the row comes before the block, which may yet be refused
-        return datastore.contains(Space.BLOCKS, hash.bytes()) ? NodeRows.entry(value) : null;
+        return damage.hasBlock(hash) ? null : reader.entry(hash);
     }
 
-    private @Nullable Entry settledEntry(Multihash hash) {
-        byte[] value = datastore.get(Space.NODE, NodeRows.block(hash));
-        return value == null ? null : NodeRows.entry(value);
-    }
-
-    private boolean isKnown(Multihash hash) {
-        return datastore.contains(Space.NODE, NodeRows.block(hash)) || (unsettled && entry(hash) != null);
+    /** The entry of a block even if it is damaged. */
+    @Nullable
+    Entry recordedEntry(Multihash hash) {
+        return reader.entry(hash);
     }
 
     boolean contains(Cid cid) {
-        Multihash hash = cid.multihash();
-        return hash.code() == Multihash.IDENTITY || isKnown(hash);
+        return cid.multihash().code() == Multihash.IDENTITY || entry(cid.multihash()) != null;
     }
 
-    /** All local blocks as raw CIDs. */
+    /** All local blocks as raw CIDs, damaged ones included. */
     Cursor<Cid> list() {
-        return datastore
-                .scan(Space.NODE, NodeRows.from(NodeRows.BLOCK), NodeRows.to(NodeRows.BLOCK))
-                .map(row -> Cid.v1(Cid.RAW, NodeRows.hashOf(row.key())));
+        return list(null);
+    }
+
+    /** The same, from the one behind {@code after}. */
+    Cursor<Cid> list(@Nullable Cid after) {
+        byte[] from = after == null ? NodeRows.from(NodeRows.BLOCK) : NodeRows.after(NodeRows.block(after.multihash()));
+        return ReadableRows.of(datastore, from, row -> Cid.v1(Cid.RAW, NodeRows.hashOf(row.key())));
     }
 
     /** Makes everything put so far durable. */
@@ -192,7 +218,7 @@ final class Blockstore {
     }
 
     /**
-     * Stores blocks together; those that are here already cost nothing but a look.
+     * Stores blocks together; those that are here already are read, and replaced if they are damaged.
      *
      * @param kept what holds them from now on; null = nothing
      * @throws ClusterException {@code STORAGE} if they do not fit any more; then none is stored
@@ -207,6 +233,17 @@ final class Blockstore {
     }
 
     private void put(Iterable<Block> all, @Nullable Kept kept, boolean isUnlogged) {
+        List<Block> damaged = write(all, kept, isUnlogged).stream()
+                .filter(block -> get(block.cid()) == null)
+                .toList();
+        if (!damaged.isEmpty()) {
+            write(damaged, kept, false);
+        }
+    }
+
+    /** Returns the blocks that were here already and are new to {@code kept}. */
+    private List<Block> write(Iterable<Block> all, @Nullable Kept kept, boolean isUnlogged) {
+        List<Block> present = new ArrayList<>();
         WriteBatch batch = new WriteBatch();
         WriteBatch unlogged = new WriteBatch();
         Set<Multihash> fresh = new HashSet<>();
@@ -219,8 +256,18 @@ final class Blockstore {
                 if (hash.code() == Multihash.IDENTITY) {
                     continue;
                 }
-                hold(kept, block.cid());
-                if (isKnown(hash) || !fresh.add(hash)) {
+                boolean first = holds.hold(kept, block.cid());
+                if (damage.hasBlock(hash)) {
+                    replace(block);
+                    continue;
+                }
+                if (reader.entry(hash) != null) {
+                    if (first) {
+                        present.add(block);
+                    }
+                    continue;
+                }
+                if (!fresh.add(hash)) {
                     continue;
                 }
                 byte[] data = block.data();
@@ -230,7 +277,7 @@ final class Blockstore {
                 batch.put(
                         Space.NODE,
                         isUnlogged ? NodeRows.unsettled(hash) : NodeRows.block(hash),
-                        NodeRows.entry(data.length, Leaf.is(block.cid(), data)));
+                        NodeRows.entry(block.cid(), data));
             }
             // first the rows: after a crash they tell which blocks may be here
             count(batch, freshBytes, fresh.size());
@@ -245,6 +292,20 @@ final class Blockstore {
                 news.accept(block.cid());
             }
         }
+        return present;
+    }
+
+    /** Overwrites a damaged block; {@code storage_max} never prevents a repair. Inside the gate. */
+    private void replace(Block block) {
+        Multihash hash = block.cid().multihash();
+        boolean isCounted = reader.entry(hash) != null;
+        WriteBatch batch = new WriteBatch()
+                .put(Space.BLOCKS, hash.bytes(), block.data())
+                .put(Space.NODE, NodeRows.block(hash), NodeRows.entry(block.cid(), block.data()))
+                .delete(Space.NODE, NodeRows.unsettled(hash));
+        count(batch, isCounted ? 0 : block.data().length, isCounted ? 0 : 1);
+        damage.removeBlock(hash);
+        news.accept(block.cid());
     }
 
     /** Blocks whose rows are written and counted. Inside the gate. */
@@ -280,126 +341,80 @@ final class Blockstore {
         blocks += moreBlocks;
     }
 
-    /** Starts to hold blocks. */
-    Kept keep() {
-        gate.lock();
-        try {
-            Kept kept = new Kept(this, nextKeep++);
-            keeps.add(kept);
-            return kept;
-        } finally {
-            gate.unlock();
-        }
-    }
-
-    /**
-     * Holds a block, whether it is here or not: if it is here after this call, no collection takes it. Returns whether
-     * it was not held by {@code kept} before.
-     */
-    boolean hold(@Nullable Kept kept, Cid cid) {
-        gate.lock();
-        try {
-            boolean added = kept == null || kept.add(cid.toV1(), datastore);
-            if (collecting && added && !datastore.contains(Space.NODE, NodeRows.mark(cid.multihash()))) {
-                datastore.write(
-                        new WriteBatch(Purpose.MAKING_ROOM)
-                                .put(Space.NODE, NodeRows.mark(cid.multihash()), new byte[] {0}),
-                        Durability.LATER);
-            }
-            return added;
-        } finally {
-            gate.unlock();
-        }
-    }
-
-    /** Lets blocks go. */
-    void release(Kept kept) {
-        gate.lock();
-        try {
-            if (keeps.remove(kept)) {
-                kept.clear(datastore);
-            }
-        } finally {
-            gate.unlock();
-        }
-    }
-
-    /** Lets blocks go when their pin has come. */
-    void releaseWhenPinned(Kept kept) {
-        awaited.hold(kept);
-        release(kept);
+    Holds holds() {
+        return holds;
     }
 
     Awaited awaited() {
         return awaited;
     }
 
-    /**
-     * Begins a collection: from now on what is put or held gets a mark. What is held now is marked too.
-     *
-     * @throws ClusterException {@code UNAVAILABLE} if one runs already
-     */
-    void beginCollection() {
+    Damage damage() {
+        return damage;
+    }
+
+    /** Deletes a damaged block, provided that no pin needs any damaged block. */
+    void dropIfUnneeded(Multihash hash) {
         gate.lock();
         try {
-            if (collecting) {
-                throw new ClusterException(
-                        ErrorCode.UNAVAILABLE, "a garbage collection of this IPFS node runs already; wait for its end");
+            if (!closed && damage.hasBlock(hash) && damage.affectsNoPin()) {
+                Entry entry = reader.entry(hash);
+                WriteBatch batch = delete(new WriteBatch(), hash).delete(Space.NODE, NodeRows.unsettled(hash));
+                count(batch, entry == null ? 0 : -entry.bytes(), entry == null ? 0 : -1);
+                damage.removeBlock(hash);
             }
-            WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM)
-                    .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK));
-            keeps.forEach(kept ->
-                    kept.recent().forEach(v1 -> batch.put(Space.NODE, NodeRows.mark(v1.multihash()), new byte[] {0})));
-            datastore.write(batch, Durability.LATER);
-            collecting = true;
         } finally {
             gate.unlock();
         }
     }
 
-    /** Ends a collection and drops its marks. */
-    void endCollection() {
-        gate.lock();
-        try {
-            collecting = false;
-            datastore.write(
-                    new WriteBatch().deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
-                    Durability.LATER);
-        } finally {
-            gate.unlock();
-        }
+    private static WriteBatch delete(WriteBatch batch, Multihash hash) {
+        return batch.delete(Space.BLOCKS, hash.bytes()).delete(Space.NODE, NodeRows.block(hash));
     }
 
     /**
-     * Removes those of the blocks that have no mark; returns them. Only while a collection runs.
+     * Removes those of the blocks that have no mark and await no pin; returns them. Only while a collection runs.
      *
      * @param awaitedOnes hears of those that are here only because their pin is awaited
      */
-    List<Cid> sweep(List<Cid> candidates, Consumer<Entry> awaitedOnes) {
+    List<Cid> sweep(List<Cid> candidates, MarkFilter marks, Consumer<Entry> awaitedOnes) {
         WriteBatch batch = new WriteBatch();
         List<Cid> removed = new ArrayList<>();
+        List<Entry> spared = new ArrayList<>();
         long lessBytes = 0;
         gate.lock();
         try {
+            if (closed) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE, "the IPFS node was stopped during the garbage collection; run it again");
+            }
             for (Cid cid : candidates) {
-                Multihash hash = cid.multihash();
-                Entry entry = settledEntry(hash);
-                byte[] mark = datastore.get(Space.NODE, NodeRows.mark(hash));
-                if (entry != null && mark != null && mark[0] == Marks.AWAITED) {
-                    awaitedOnes.accept(entry);
+                Entry entry = marks.spares(cid.multihash()) ? null : reader.settledEntry(cid.multihash());
+                if (entry != null && awaited.isFor(cid)) {
+                    spared.add(entry);
+                } else if (entry != null) {
+                    delete(batch, cid.multihash());
+                    lessBytes += entry.bytes();
+                    removed.add(cid);
                 }
-                if (entry == null || mark != null) {
-                    continue;
-                }
-                batch.delete(Space.BLOCKS, hash.bytes());
-                batch.delete(Space.NODE, NodeRows.block(hash));
-                lessBytes += entry.bytes();
-                removed.add(cid);
             }
             count(batch, -lessBytes, -removed.size());
-            return removed;
+            removed.forEach(cid -> damage.removeBlock(cid.multihash()));
         } finally {
             gate.unlock();
         }
+        spared.forEach(awaitedOnes);
+        return removed;
+    }
+
+    /** Ends all deleting: a collection that is still running would not see what a successor of this store holds. */
+    void close() {
+        closed = true;
+    }
+
+    /** Waits for a deletion that began before {@link #close}. */
+    void awaitWrites() {
+        gate.lock();
+        gate.unlock();
     }
 }

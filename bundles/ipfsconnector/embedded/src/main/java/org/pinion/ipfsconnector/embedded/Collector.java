@@ -13,138 +13,184 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.NodeRows.Entry;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc.Removed;
-import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One garbage collection: marks what pins reach and what running adds and pins hold, then removes the rest. Marks are rows,
- * so memory does not grow with the number of blocks. Adds and pins go on meanwhile: what they put or hold is marked.
+ * One garbage collection: marks what pins reach and what running adds and pins hold, then removes the rest. Adds and pins go
+ * on meanwhile: what they put or hold is marked. It writes only removals, so it works on a full disk.
+ *
+ * <p>If the links of a pinned block are lost and no other node supplies them, any unmarked block may belong to that pin. The
+ * collection then removes nothing and reports why.
  */
 final class Collector implements Cursor<Removed> {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     private static final int BATCH = 512;
+    /** Damaged blocks that a collection fetches for their links; the repair of their pins fetches the rest. */
+    private static final int MAX_FETCHES = 64;
 
     private final Blockstore store;
-    private final Pins pins;
-    private final Datastore datastore;
-    private final LongSupplier nanoTime;
-    private final long deadlineNanos;
-    private final Marks marks;
-    private final Deque<Cid> removed = new ArrayDeque<>();
-    private @Nullable Cursor<Cid> candidates;
+    private final PinHealth health;
+    private final Function<Cid, byte[]> network;
+    private final Limits limits;
+    private final long startNanos;
+    private final Deque<Removed> results = new ArrayDeque<>();
+    private int fetchesLeft = MAX_FETCHES;
+    private int passes;
+    private int nextPass;
+    private @Nullable MarkFilter marks;
+    private @Nullable Cid sweptTo;
+    private @Nullable String obstacle;
     private boolean begun;
     private long removedBlocks;
     private long awaitedBlocks;
     private long awaitedBytes;
     private boolean closed;
 
-    Collector(Blockstore store, Pins pins, LongSupplier nanoTime, long maxNanos) {
+    /**
+     * What a collection may use.
+     *
+     * @param markBits memory for marks
+     */
+    record Limits(LongSupplier nanoTime, Duration timeout, long markBits) {}
+
+    /** @param network fetches a block, or throws {@link ClusterException} */
+    Collector(Blockstore store, PinHealth health, Function<Cid, byte[]> network, Limits limits) {
         this.store = store;
-        this.pins = pins;
-        this.nanoTime = nanoTime;
-        datastore = store.datastore();
-        deadlineNanos = nanoTime.getAsLong() + maxNanos;
-        marks = new Marks(datastore, new Form(), () -> new WriteBatch(Purpose.MAKING_ROOM));
-    }
-
-    private static final class Form implements Marks.Form {
-        @Override
-        public byte[] key(Multihash hash) {
-            return NodeRows.mark(hash);
-        }
-
-        @Override
-        public byte[] value(Multihash hash, byte mark) {
-            return new byte[] {mark};
-        }
+        this.health = health;
+        this.network = network;
+        this.limits = limits;
+        startNanos = limits.nanoTime().getAsLong();
     }
 
     @Override
     public @Nullable Removed next() {
-        if (!begun) {
+        if (!begun && !closed) {
             begin();
         }
-        while (removed.isEmpty()) {
-            if (!sweepSome()) {
-                return null;
-            }
+        while (results.isEmpty() && !closed) {
+            step();
         }
-        return new Removed(removed.remove(), "");
+        return results.poll();
     }
 
     private void begin() {
-        store.beginCollection();
+        store.holds().beginCollection();
         begun = true;
-        markKept();
-        new PinnedBlocks(store, marks, this::checkTime).mark(pins);
-        candidates = store.list();
+        passes = MarkFilter.passes(store.count(), limits.markBits());
+        store.awaited().expire();
     }
 
-    /** Removes a single block unless something holds it. */
-    boolean removeOnly(Cid cid) {
-        begin();
-        return !store.sweep(List.of(cid), entry -> {}).isEmpty();
-    }
-
-    private void markKept() {
-        try (Cursor<Row> rows = datastore.scan(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))) {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
-                marks.put(NodeRows.cidOfKept(row.key()).multihash(), Marks.HELD);
-            }
-        }
-        // behind the others: what an add held is awaited before it lets go
-        try (Cursor<Row> rows =
-                datastore.scan(Space.NODE, NodeRows.from(NodeRows.AWAITED), NodeRows.to(NodeRows.AWAITED))) {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
-                Multihash hash = NodeRows.hashOf(row.key());
-                if (store.awaited().holds(row) && marks.of(hash) == null) {
-                    marks.put(hash, Marks.AWAITED);
-                }
-            }
-        }
-    }
-
-    private boolean sweepSome() {
-        Cursor<Cid> from = candidates;
-        if (from == null || closed) {
-            return false;
-        }
+    private void step() {
         checkTime();
-        List<Cid> some = new ArrayList<>(BATCH);
-        for (Cid cid = from.next(); cid != null; cid = some.size() < BATCH ? from.next() : null) {
-            some.add(cid);
-        }
-        List<Cid> gone = store.sweep(some, entry -> {
-            awaitedBlocks++;
-            awaitedBytes += entry.bytes();
-        });
-        removed.addAll(gone);
-        removedBlocks += gone.size();
-        if (some.size() < BATCH) {
-            close();
+        if (obstacle != null) {
+            results.add(new Removed(null, "unpinned blocks were kept because " + obstacle));
+            finish();
+        } else if (marks != null) {
+            sweepSome(marks);
+        } else if (nextPass < passes) {
+            marks = mark(nextPass++);
+        } else {
             finish();
         }
-        return !some.isEmpty();
+    }
+
+    /**
+     * Removes a single block unless something holds it.
+     *
+     * @throws ClusterException {@code STORAGE} if it cannot be told whether a pin holds it
+     */
+    boolean removeOnly(Cid cid) {
+        begin();
+        MarkFilter filter = mark(MarkFilter.passOf(cid.multihash(), passes));
+        if (obstacle != null) {
+            throw new ClusterException(ErrorCode.STORAGE, "block " + cid + " was kept because " + obstacle);
+        }
+        return !store.sweep(List.of(cid), filter, entry -> {}).isEmpty();
+    }
+
+    private MarkFilter mark(int pass) {
+        MarkFilter filter = new MarkFilter(store.count(), limits.markBits(), pass, passes);
+        store.holds().markInto(filter);
+        PinScan scan = new PinScan(store, cid -> {
+            checkTime();
+            filter.add(cid.multihash());
+        });
+        boolean readable = health.scanAll(scan.fetching(this::fetch), (root, result) -> {
+            if (result.opaque() != null) {
+                obstacle = "they may belong to pin " + root.cid() + ", whose block " + result.opaque()
+                        + " cannot be read; try again when the pin is repaired, or add its content again";
+            }
+        });
+        if (!readable) {
+            obstacle = PinHealth.UNREADABLE_PINS + ", so any block may be pinned";
+        }
+        return filter;
+    }
+
+    private byte @Nullable [] fetch(Cid cid) {
+        try {
+            return fetchesLeft-- > 0 ? network.apply(cid) : null;
+        } catch (ClusterException unavailable) {
+            // one such block decides the outcome, so waiting for more gains nothing
+            fetchesLeft = 0;
+            return null;
+        }
+    }
+
+    /** Each batch has a cursor of its own, because an open one keeps the space of removed blocks from being freed. */
+    private void sweepSome(MarkFilter filter) {
+        List<Cid> some = new ArrayList<>(BATCH);
+        try (Cursor<Cid> from = store.list(sweptTo)) {
+            for (Cid cid = from.next(); cid != null; cid = some.size() < BATCH ? from.next() : null) {
+                some.add(cid);
+            }
+        }
+        List<Cid> gone = sweep(some, filter);
+        gone.forEach(cid -> results.add(new Removed(cid, "")));
+        removedBlocks += gone.size();
+        sweptTo = some.size() < BATCH ? null : some.get(BATCH - 1);
+        if (sweptTo == null) {
+            marks = null;
+        }
+    }
+
+    private List<Cid> sweep(List<Cid> some, MarkFilter filter) {
+        Consumer<Entry> awaited = entry -> {
+            awaitedBlocks++;
+            awaitedBytes += entry.bytes();
+        };
+        try {
+            return store.sweep(some, filter, awaited);
+        } catch (ClusterException refused) {
+            if (refused.code() != ErrorCode.STORAGE) {
+                throw refused;
+            }
+            // removals take space themselves until a compaction has applied them
+            store.datastore().compact(Space.NODE);
+            store.datastore().compact(Space.BLOCKS);
+            return store.sweep(some, filter, awaited);
+        }
     }
 
     private void finish() {
+        close();
         if (awaitedBlocks > 0) {
             LOG.info(
                     "garbage collection: {} blocks removed; {} blocks with {} bytes stay for now, they were added and their"
@@ -153,8 +199,13 @@ final class Collector implements Cursor<Removed> {
                     awaitedBlocks,
                     awaitedBytes);
         }
-        if (removedBlocks > 0) {
-            datastore.compact(Space.BLOCKS);
+        // on a full disk also without removals: an earlier collection may have been stopped before its compaction
+        boolean isFull = store.datastore().availableBytes() == 0;
+        if (isFull) {
+            store.datastore().compact(Space.NODE);
+        }
+        if (isFull || removedBlocks > 0) {
+            store.datastore().compact(Space.BLOCKS);
         }
     }
 
@@ -164,7 +215,7 @@ final class Collector implements Cursor<Removed> {
     }
 
     private void checkTime() {
-        if (nanoTime.getAsLong() - deadlineNanos > 0) {
+        if (limits.nanoTime().getAsLong() - startNanos > limits.timeout().toNanos()) {
             throw new ClusterException(
                     ErrorCode.TIMEOUT,
                     "the garbage collection took longer than ipfs_connector.embedded.repogc_timeout and was stopped");
@@ -174,12 +225,9 @@ final class Collector implements Cursor<Removed> {
     @Override
     public void close() {
         if (begun && !closed) {
-            closed = true;
-            store.endCollection();
+            store.holds().endCollection();
         }
-        if (candidates != null) {
-            candidates.close();
-            candidates = null;
-        }
+        closed = true;
+        marks = null;
     }
 }

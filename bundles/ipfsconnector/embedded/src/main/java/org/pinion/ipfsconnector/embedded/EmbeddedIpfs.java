@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,12 +63,14 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsnode.NodeBlocks;
+import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.ipfsnode.NodeRouting;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinTracker;
 
 /**
  * An IPFS node in this process: its own libp2p host on the public network, blocks and pins in the peer's datastore, blocks
@@ -96,6 +99,7 @@ public final class EmbeddedIpfs
                 IpfsRepo,
                 IpfsSwarm,
                 NodeBlocks,
+                NodeIntegrity,
                 NodeNetwork,
                 NodePins,
                 ProblemSource,
@@ -106,6 +110,9 @@ public final class EmbeddedIpfs
 
     /** A relay may be found, or a router restart. */
     private static final Duration UNREACHABLE_PATIENCE = Duration.ofMinutes(5);
+
+    /** How long a garbage collection waits for a damaged block whose links it needs. */
+    private static final Duration COLLECTOR_PATIENCE = Duration.ofSeconds(5);
 
     private static final int PIN_THREADS = 64;
     private static final int WAITING_PINS = 100_000;
@@ -125,6 +132,7 @@ public final class EmbeddedIpfs
     private final Routes routes;
     private final Parts parts;
     private final Storages storages;
+    private final RepairScheduler repairs;
     private volatile boolean isOpen;
     private final BlockCounts counts = new BlockCounts();
 
@@ -164,6 +172,7 @@ public final class EmbeddedIpfs
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
         peering = new Peering(network, executors.lane("ipfsconnector.embedded.peering", 1024));
         routes = new Routes(network.routing(), settings, this::storageOrNull, executors);
+        repairs = new RepairScheduler(this::storageOrNull, parts.of(PinTracker.class), executors);
         isOpen = true;
         network.connect(settings.neighbours());
         peering.keep(settings.peers());
@@ -172,6 +181,8 @@ public final class EmbeddedIpfs
     /** Stops running pins and closes the host. */
     @Deactivate
     void close() {
+        storages.close();
+        repairs.close();
         pinners.close();
         putters.close();
         readers.close();
@@ -182,7 +193,10 @@ public final class EmbeddedIpfs
     }
 
     private Storage open(Datastore datastore) {
-        return Storage.open(datastore, settings, executors, network, ticks, routes.announcements());
+        Damage damage = new Damage(datastore, executors.clock(), repairs);
+        Storage storage = Storage.open(datastore, damage, settings, executors, network, ticks, routes.announcements());
+        repairs.resume();
+        return storage;
     }
 
     /** Others may ask before everything is there that a storage needs. */
@@ -236,7 +250,7 @@ public final class EmbeddedIpfs
                     ErrorCode.FORBIDDEN, "ipfs unpinning is disallowed by configuration on this peer"));
         }
         return read(storage -> {
-            storage.pins().remove(cid);
+            storage.pinner().unpin(cid);
             return null;
         });
     }
@@ -244,13 +258,13 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<IpfsPinStatus> pinStatus(Pin pin) {
         return storages.call(storage -> CallerWaits.<IpfsPinStatus>call(
-                        readers, BUSY, () -> storage.pins().status(pin.cid(), pin.maxDepth())))
+                        readers, BUSY, () -> storage.health().status(pin.cid(), pin.maxDepth())))
                 .toCompletableFuture();
     }
 
     @Override
     public Cursor<IpfsPin> pins(Set<IpfsPinStatus> kinds) {
-        return storages.get().pins().list(kinds);
+        return storages.get().health().list(kinds);
     }
 
     @Override
@@ -290,9 +304,10 @@ public final class EmbeddedIpfs
     public List<Problem> problems() {
         List<Problem> all = new ArrayList<>(
                 unreachable.look(reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
-        Blockstore blocks = blocksOrNull();
-        if (blocks != null) {
-            all.addAll(blocks.problems());
+        Storage storage = storageOrNull();
+        if (storage != null) {
+            all.addAll(storage.blocks().problems());
+            all.addAll(storage.health().problems());
         }
         return all;
     }
@@ -314,11 +329,13 @@ public final class EmbeddedIpfs
 
     private Collector collector() {
         Storage current = storages.get();
+        Duration patience =
+                settings.pinTimeout().compareTo(COLLECTOR_PATIENCE) < 0 ? settings.pinTimeout() : COLLECTOR_PATIENCE;
         return new Collector(
                 current.blocks(),
-                current.pins(),
-                executors::nanoTime,
-                settings.gcTimeout().toNanos());
+                current.health(),
+                new NetworkReader(current.blocks(), network, patience)::get,
+                new Collector.Limits(executors::nanoTime, settings.gcTimeout(), MarkFilter.MAX_BITS));
     }
 
     @Override
@@ -380,12 +397,27 @@ public final class EmbeddedIpfs
 
     @Override
     public Keep keep() {
-        return storages.get().blocks().keep();
+        return storages.get().blocks().holds().keep();
     }
 
     @Override
     public long count() {
         return storages.get().blocks().count();
+    }
+
+    @Override
+    public IpfsPinStatus recordedStatus(Cid root) {
+        return storages.get().recordedStatus(root);
+    }
+
+    @Override
+    public void verifyBlocks(Report report) throws IOException {
+        storages.get().verifier().verifyBlocks(report);
+    }
+
+    @Override
+    public void verifyPins(Report report) throws IOException {
+        storages.get().verifier().verifyPins(report);
     }
 
     @Override

@@ -37,13 +37,13 @@ final class Kept implements Keep {
 
     private static final int MAX_GROUP = 1024;
 
-    private final Blockstore store;
+    private final Holds holds;
     private final long id;
     private final Set<Cid> recent = new HashSet<>();
     private boolean spilled;
 
-    Kept(Blockstore store, long id) {
-        this.store = store;
+    Kept(Holds holds, long id) {
+        this.holds = holds;
         this.id = id;
     }
 
@@ -105,6 +105,6 @@ final class Kept implements Keep {
 
     @Override
     public void close() {
-        store.release(this);
+        holds.release(this);
     }
 }

@@ -16,21 +16,16 @@ package org.pinion.ipfsconnector.embedded;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 
-/** What a walk has seen, as rows: memory does not grow with the number of blocks. For one thread. */
+/** Writes a row for each block that a walk meets, in batches. For one thread. */
 final class Marks {
-    /** The block alone. */
+    /** The first byte of every value. */
     static final byte HELD = 0;
-    /** All below it as well. */
-    static final byte WALKED = 1;
-    /** Held only because the pin of its add has not come yet. */
-    static final byte AWAITED = 2;
 
     private static final int BATCH = 512;
 
@@ -51,16 +46,6 @@ final class Marks {
         this.datastore = datastore;
         this.form = form;
         this.batches = batches;
-    }
-
-    @Nullable
-    Byte of(Multihash hash) {
-        Byte mark = fresh.get(hash);
-        if (mark != null) {
-            return mark;
-        }
-        byte[] value = datastore.get(Space.NODE, form.key(hash));
-        return value == null ? null : value[0];
     }
 
     void put(Multihash hash, byte mark) {

@@ -16,6 +16,8 @@ package org.pinion.ipfsconnector.embedded;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
@@ -24,13 +26,16 @@ import org.pinion.ipld.multiformats.Varint;
  * Keys and values of the node's rows. Blocks themselves are in their own space, by multihash.
  *
  * <pre>
- * b &lt;multihash&gt;    = varint(bytes * 2 + leaf)   a block that is here; leaf: it has no links as dag-pb
+ * b &lt;multihash&gt;    = varint(bytes * 2 + leaf)   a block that is here; leaf: it has no links as dag-pb;
+ *                    [CRC-32C]                  4 optional bytes, which earlier releases ignore
  * w &lt;multihash&gt;    = as b                       a block that is here, but that a crash may lose
  * p &lt;CID&gt;          = depth name                 a pin: 4 bytes, -1 = everything; its name in UTF-8
  * s                = bytes blocks               8 bytes each, of all blocks
  * k &lt;id&gt; &lt;CIDv1&gt;   =                            held for the time being, by the holder of that 8-byte id
  * a &lt;multihash&gt;    = 8 bytes                    held until the pin of that add, or a later one, has come
- * m &lt;multihash&gt;    = 0, 1 or 2                  reached by the running collection; 1: all below it too; 2: only awaited
+ * d &lt;multihash&gt;    =                            a block that is corrupt, or whose bytes are missing
+ * x &lt;CID&gt;          =                            a pin with a corrupt or missing block
+ * m &lt;multihash&gt;                                 marks of an earlier release's collection; deleted at the start
  * n &lt;place&gt;        = mark multihash             to be announced soon; place: its SHA-256, which orders the DHT
  * r &lt;place&gt;        = mark multihash             to be announced again in this round
  * t                = seconds paced strategy     when the round began, 8 bytes; 1 byte; text
@@ -43,11 +48,16 @@ final class NodeRows {
     static final byte KEPT = 'k';
     static final byte AWAITED = 'a';
     static final byte MARK = 'm';
+    static final byte DAMAGED_BLOCK = 'd';
+    static final byte DAMAGED_PIN = 'x';
     static final byte NEWS = 'n';
     static final byte RENEWAL = 'r';
     static final byte[] STAT = {'s'};
     static final byte[] ROUND = {'t'};
     static final byte[] NOTHING = {};
+
+    /** Hashing a smaller block costs no more than reading its checksum would. */
+    static final int MIN_CHECKSUMMED_BYTES = 4096;
 
     private NodeRows() {}
 
@@ -71,8 +81,8 @@ final class NodeRows {
         return hashKey(AWAITED, hash);
     }
 
-    static byte[] mark(Multihash hash) {
-        return hashKey(MARK, hash);
+    static byte[] damagedBlock(Multihash hash) {
+        return hashKey(DAMAGED_BLOCK, hash);
     }
 
     private static byte[] hashKey(byte prefix, Multihash hash) {
@@ -102,9 +112,22 @@ final class NodeRows {
     }
 
     static byte[] pin(Cid cid) {
-        ByteBuffer out = ByteBuffer.allocate(1 + cid.size()).put(PIN);
+        return cidKey(PIN, cid);
+    }
+
+    static byte[] damagedPin(Cid cid) {
+        return cidKey(DAMAGED_PIN, cid);
+    }
+
+    private static byte[] cidKey(byte prefix, Cid cid) {
+        ByteBuffer out = ByteBuffer.allocate(1 + cid.size()).put(prefix);
         cid.writeTo(out);
         return out.array();
+    }
+
+    /** The first key that sorts after another. */
+    static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
     }
 
     static Cid cidOfPin(byte[] key) {
@@ -142,13 +165,28 @@ final class NodeRows {
         return Cid.ofBytes(Arrays.copyOfRange(key, 1 + Long.BYTES, key.length));
     }
 
-    static byte[] entry(int bytes, boolean leaf) {
-        return Varint.encode(bytes * 2L + (leaf ? 1 : 0));
+    static byte[] entry(Cid cid, byte[] data) {
+        byte[] head = Varint.encode(data.length * 2L + (Leaf.is(cid, data) ? 1 : 0));
+        if (data.length < MIN_CHECKSUMMED_BYTES) {
+            return head;
+        }
+        return ByteBuffer.allocate(head.length + Integer.BYTES)
+                .put(head)
+                .putInt(checksum(data))
+                .array();
     }
 
     static Entry entry(byte[] value) {
-        long number = Varint.read(ByteBuffer.wrap(value));
-        return new Entry((int) (number >> 1), (number & 1) == 1);
+        ByteBuffer in = ByteBuffer.wrap(value);
+        long number = Varint.read(in);
+        Integer checksum = in.remaining() >= Integer.BYTES ? in.getInt() : null;
+        return new Entry((int) (number >> 1), (number & 1) == 1, checksum);
+    }
+
+    static int checksum(byte[] data) {
+        CRC32C crc = new CRC32C();
+        crc.update(data);
+        return (int) crc.getValue();
     }
 
     static byte[] stat(long bytes, long blocks) {
@@ -163,8 +201,9 @@ final class NodeRows {
      *
      * @param bytes its size
      * @param leaf whether it is known to have no links when read as dag-pb
+     * @param checksum its CRC-32C; null if it is small or an earlier release stored it
      */
-    record Entry(int bytes, boolean leaf) {
+    record Entry(int bytes, boolean leaf, @Nullable Integer checksum) {
         /** Whether the block has to be read to know what is below it. */
         boolean mayLink(Cid cid) {
             return cid.codec() != Cid.RAW && !(leaf && cid.codec() == Cid.DAG_PB);

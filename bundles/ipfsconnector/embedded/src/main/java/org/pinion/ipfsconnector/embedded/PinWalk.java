@@ -63,6 +63,7 @@ final class PinWalk {
     /** Bounded by the wants, and one entry that wakes. */
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
 
+    private boolean limitsDepth;
     private long receivedBytes;
     private long receivedBlocks;
     private volatile long lastProgressNanos;
@@ -116,6 +117,11 @@ final class PinWalk {
         progress();
     }
 
+    /** Refuses DAGs deeper than {@link DagLinks#MAX_DEPTH}. Not for a pin that exists, which must stay repairable. */
+    void limitDepth() {
+        limitsDepth = true;
+    }
+
     /** How long no block came. Any thread. */
     Duration waits() {
         return Duration.ofNanos(watch.nanoTime().getAsLong() - lastProgressNanos);
@@ -137,7 +143,7 @@ final class PinWalk {
         walks.incrementAndGet();
         try {
             progress();
-            visit(new Step(root, depth));
+            visit(new Step(root, depth, 0));
             boolean asking = true;
             while (!calledOff.getAsBoolean()) {
                 takeArrivals();
@@ -171,11 +177,16 @@ final class PinWalk {
     private void visit(Step step) {
         Cid cid = step.cid();
         Multihash hash = cid.multihash();
+        if (limitsDepth && step.level() >= DagLinks.MAX_DEPTH) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    "the DAG is deeper than the limit of " + DagLinks.MAX_DEPTH + " levels at block " + cid);
+        }
         if (hash.code() == Multihash.IDENTITY) {
             enter(step, hash.digest());
             return;
         }
-        boolean first = store.hold(kept, cid);
+        boolean first = store.holds().hold(kept, cid);
         if (!first && step.depth() < 0) {
             return;
         }
@@ -186,7 +197,12 @@ final class PinWalk {
         }
         progress();
         if (step.depth() != 0 && entry.mayLink(cid)) {
-            trail.enter(step, linksOf(cid));
+            byte[] data = store.get(cid);
+            if (data == null) {
+                want(step);
+            } else {
+                trail.enter(step, links(cid, data));
+            }
         }
     }
 
@@ -199,7 +215,8 @@ final class PinWalk {
     private List<Cid> linksOf(Cid cid) {
         byte[] data = store.get(cid);
         if (data == null) {
-            throw new ClusterException(ErrorCode.STORAGE, "block " + cid + " was removed while it was being pinned");
+            throw new ClusterException(
+                    ErrorCode.STORAGE, "block " + cid + " became unreadable while it was being pinned; try again");
         }
         return links(cid, data);
     }
@@ -305,7 +322,8 @@ final class PinWalk {
         return ClusterException.of(failure).getMessage();
     }
 
-    private void progress() {
+    /** Restarts the time that {@link #waits} reports. */
+    void progress() {
         lastProgressNanos = watch.nanoTime().getAsLong();
         searchAfterNanos = FIRST_SEARCH_NANOS;
     }

@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.pinion.ipfsconnector.embedded.Pins.Root;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -39,8 +41,13 @@ final class Pinner {
     /** Links of a full node of a shard. */
     private static final int SHARD_NODE_LINKS = 5984;
 
+    /** Repairs that nobody waits for take turns, so each gives up sooner than a pin. */
+    private static final Duration BACKGROUND_PATIENCE = Duration.ofSeconds(30);
+
     private final Blockstore blocks;
     private final Pins pins;
+    private final PinHealth health;
+    private final PinRepair repair;
     private final SharedSync sync;
     private final Network network;
     private final PinWalk.Watch watch;
@@ -52,7 +59,7 @@ final class Pinner {
     Pinner(
             Blockstore blocks,
             Pins pins,
-            SharedSync sync,
+            PinHealth health,
             Network network,
             PinWalk.Watch watch,
             InformerTicks ticks,
@@ -60,14 +67,20 @@ final class Pinner {
         this.announcements = announcements;
         this.blocks = blocks;
         this.pins = pins;
-        this.sync = sync;
+        this.health = health;
+        this.sync = new SharedSync(blocks.datastore());
         this.network = network;
         this.watch = watch;
         this.ticks = ticks;
+        repair = new PinRepair(blocks, pins, health, this::newWalk);
+    }
+
+    private PinWalk newWalk(Kept kept, PinWalk.Watch how, BooleanSupplier calledOff) {
+        return new PinWalk(blocks, network.exchange(), kept, how, walks, calledOff);
     }
 
     /**
-     * Pins.
+     * Pins, or repairs a pin that is damaged.
      *
      * @param result completes when the pin is durable; if it is done before, the walk is given up
      */
@@ -75,31 +88,53 @@ final class Pinner {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
         boolean isNew = !pins.status(cid, depth).isPinned(depth);
-        if (isNew || blocks.awaited().isFor(cid)) {
-            walk(pin, isNew, result);
+        long epoch = blocks.damage().epoch();
+        try {
+            if (isNew || blocks.awaited().isFor(cid)) {
+                walk(pin, isNew, result);
+            }
+            if (!result.isDone()
+                    && health.isDamaged(cid, epoch != blocks.damage().epoch())) {
+                repair(pin, result);
+            }
+        } catch (InterruptedException stopped) {
+            throw stopped(cid, stopped);
         }
-        sync.request(result); // also for one that was there: who put it may still wait for the disk
+        Runnable synced = pins.beforeSync(cid);
+        CompletableFuture<Void> durable = new CompletableFuture<>();
+        durable.whenComplete((none, failure) -> {
+            if (failure == null) {
+                synced.run();
+                result.complete(null);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        sync.request(durable); // also for one that was there: who put it may still wait for the disk
     }
 
     /** Walks also below what is pinned already, when it was added again: the blocks need not be held any more then. */
-    private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result) {
+    private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result) throws InterruptedException {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
         int deep = depth;
         ticks.tick();
         Future<?> dialling = dial(pin.options().origins());
-        try (Kept kept = blocks.keep()) {
-            PinWalk walk = new PinWalk(blocks, network.exchange(), kept, watch, walks, result::isDone);
-            running.put(cid, walk);
-            result.whenComplete((none, failure) -> {
-                running.remove(cid, walk);
-                walk.wake();
-            });
+        try (Kept kept = blocks.holds().keep()) {
+            long epoch = blocks.damage().epoch();
+            PinWalk walk = newWalk(kept, watch, result::isDone);
+            if (isNew) {
+                walk.limitDepth();
+            }
+            watch(cid, walk, result);
             walk.run(cid, depth);
             if (pin.type() == PinType.SHARD && depth == 1 && !result.isDone() && isIndex(cid)) {
                 // such a shard lists lists of its blocks; the pin says 1 all the same, as in the reference
                 deep = 2;
                 walk.run(cid, deep);
+            }
+            if (epoch != blocks.damage().epoch()) {
+                walkAgain(new Root(cid, deep), result);
             }
             // another add may have put some of it
             blocks.settle();
@@ -108,14 +143,67 @@ final class Pinner {
                 blocks.awaited().pinned(cid, kept);
                 announcements.pinned(blocks, cid, kept);
             }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, "pinning " + cid + " was stopped: the IPFS node is closing", stopped);
         } finally {
             dialling.cancel(false);
             ticks.tick();
         }
+    }
+
+    /** Fetches blocks that were found damaged after the first walk had passed them. */
+    private void walkAgain(Root root, CompletableFuture<Void> result) throws InterruptedException {
+        try (Kept kept = blocks.holds().keep()) {
+            PinWalk walk = newWalk(kept, watch, result::isDone);
+            watch(root.cid(), walk, result);
+            walk.run(root.cid(), root.depth());
+        }
+    }
+
+    private void watch(Cid cid, PinWalk walk, CompletableFuture<Void> result) {
+        running.put(cid, walk);
+        result.whenComplete((none, failure) -> {
+            running.remove(cid, walk);
+            walk.wake();
+        });
+    }
+
+    private void repair(Pin pin, CompletableFuture<Void> result) throws InterruptedException {
+        Cid cid = pin.cid();
+        Future<?> dialling = dial(pin.options().origins());
+        try {
+            repair.run(cid, watch, result::isDone, walk -> watch(cid, walk, result));
+        } finally {
+            dialling.cancel(false);
+        }
+        if (!result.isDone() && pins.depth(cid) == null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, cid + " was unpinned during its repair; pin it again");
+        }
+    }
+
+    /** Repairs a damaged pin unless that is under way; never creates a pin. Fails as {@link PinRepair#run} does. */
+    void repairInBackground(Cid cid) {
+        if (repair.isRunning(cid)) {
+            return;
+        }
+        Duration patience =
+                watch.patience().compareTo(BACKGROUND_PATIENCE) < 0 ? watch.patience() : BACKGROUND_PATIENCE;
+        try {
+            repair.run(cid, new PinWalk.Watch(patience, watch.nanoTime(), watch.search()), () -> false, walk -> {});
+        } catch (InterruptedException stopped) {
+            throw stopped(cid, stopped);
+        }
+    }
+
+    /** Removes a pin, damaged or not; harmless when there is none. */
+    void unpin(Cid cid) {
+        pins.remove(cid);
+        health.forgetIfUnpinned(cid);
+        repair.wake(cid);
+    }
+
+    private static ClusterException stopped(Cid cid, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE, "pinning " + cid + " was stopped: the IPFS node is closing", cause);
     }
 
     /** How long the pin of a CID that runs has waited for a block; zero if there is none. */
@@ -126,21 +214,30 @@ final class Pinner {
 
     /** Whether a shard has so many blocks that its links are in nodes of their own. */
     private boolean isIndex(Cid shard) {
-        byte[] root = blocks.get(shard);
-        if (root == null || shard.codec() != Cid.DAG_CBOR) {
+        if (shard.codec() != Cid.DAG_CBOR) {
             return false;
         }
-        Iterator<Cid> links = DagCbor.links(root).iterator();
+        Iterator<Cid> links = DagCbor.links(fetched(shard)).iterator();
         Cid first = links.hasNext() ? links.next() : shard;
-        byte[] below = first.codec() == Cid.DAG_CBOR && !first.equals(shard) ? blocks.get(first) : null;
-        if (below == null) {
+        if (first.codec() != Cid.DAG_CBOR || first.equals(shard)) {
             return false;
         }
+        byte[] below = fetched(first);
         try {
             return DagCbor.decodeLinks(below).size() == SHARD_NODE_LINKS;
         } catch (IllegalArgumentException otherData) {
             return false;
         }
+    }
+
+    /** Taking a damaged index for a plain shard would leave the shard's content unpinned. */
+    private byte[] fetched(Cid cid) {
+        byte[] data = blocks.get(cid);
+        if (data == null) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE, "block " + cid + " became unreadable while it was being pinned; try again");
+        }
+        return data;
     }
 
     private Future<?> dial(List<Multiaddr> origins) {

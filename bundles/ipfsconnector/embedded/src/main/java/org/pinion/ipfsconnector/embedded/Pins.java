@@ -13,12 +13,16 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -41,6 +45,9 @@ final class Pins {
     private final Datastore datastore;
     private final Lock[] stripes = new Lock[STRIPES];
 
+    /** Pins that are written but not yet durable, each with a token of its write. */
+    private final Map<Cid, Object> unsynced = new ConcurrentHashMap<>();
+
     Pins(Datastore datastore) {
         this.datastore = datastore;
         for (int i = 0; i < STRIPES; i++) {
@@ -51,8 +58,50 @@ final class Pins {
     /** How deep a CID is pinned ({@link #ALL}, 0 = the root only), or null. */
     @Nullable
     Integer depth(Cid cid) {
-        byte[] value = datastore.get(Space.NODE, NodeRows.pin(cid));
+        byte[] value = row(cid);
         return value == null ? null : NodeRows.depth(value);
+    }
+
+    /** A corrupt row counts as no pin, so that pinning again replaces it. */
+    private byte @Nullable [] row(Cid cid) {
+        try {
+            return datastore.get(Space.NODE, NodeRows.pin(cid));
+        } catch (CorruptDataException corrupt) {
+            return null;
+        }
+    }
+
+    /** Returns when the pin of a CID, if there is one, is durable. */
+    void awaitDurable(Cid cid) {
+        if (unsynced.containsKey(cid)) {
+            Runnable synced = beforeSync(cid);
+            datastore.sync();
+            synced.run();
+        }
+    }
+
+    /** Returns what to run once a sync that begins after this call has succeeded. */
+    Runnable beforeSync(Cid cid) {
+        // the lock waits for a write that is under way
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            Object token = unsynced.get(cid);
+            return token == null ? () -> {} : () -> unsynced.remove(cid, token);
+        } finally {
+            stripe.unlock();
+        }
+    }
+
+    /** Runs an action while the pin of a CID cannot change. */
+    void locked(Cid cid, Runnable action) {
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            action.run();
+        } finally {
+            stripe.unlock();
+        }
     }
 
     /** How a CID is held when looked up for a pin of that depth: a recursive pin does not count as a direct one. */
@@ -80,8 +129,16 @@ final class Pins {
                 return false;
             }
             byte[] value = NodeRows.pinned(Math.max(depth, ALL), name(cid));
-            datastore.write(
-                    new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), value), Durability.LATER);
+            Object earlier = unsynced.put(cid, new Object());
+            try {
+                datastore.write(
+                        new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), value), Durability.LATER);
+            } catch (ClusterException refused) {
+                if (earlier == null) {
+                    unsynced.remove(cid);
+                }
+                throw refused;
+            }
             return true;
         } finally {
             stripe.unlock();
@@ -90,7 +147,7 @@ final class Pins {
 
     /** The name of a pin; empty = none. */
     String name(Cid cid) {
-        byte[] value = datastore.get(Space.NODE, NodeRows.pin(cid));
+        byte[] value = row(cid);
         return value == null ? "" : NodeRows.name(value);
     }
 
@@ -99,7 +156,7 @@ final class Pins {
         Lock stripe = stripe(cid);
         stripe.lock();
         try {
-            byte[] value = datastore.get(Space.NODE, NodeRows.pin(cid));
+            byte[] value = row(cid);
             if (value != null && !NodeRows.name(value).equals(name)) {
                 byte[] named = NodeRows.pinned(NodeRows.depth(value), name);
                 datastore.write(
@@ -116,11 +173,20 @@ final class Pins {
         stripe.lock();
         try {
             byte[] key = NodeRows.pin(cid);
-            if (datastore.contains(Space.NODE, key)) {
+            if (mayExist(key)) {
                 datastore.write(new WriteBatch().delete(Space.NODE, key), Durability.SYNC);
             }
+            unsynced.remove(cid);
         } finally {
             stripe.unlock();
+        }
+    }
+
+    private boolean mayExist(byte[] key) {
+        try {
+            return datastore.contains(Space.NODE, key);
+        } catch (CorruptDataException corrupt) {
+            return true;
         }
     }
 
@@ -128,17 +194,26 @@ final class Pins {
         return stripes[Math.floorMod(cid.hashCode(), STRIPES)];
     }
 
-    /** All pins with their depths. */
+    /** All readable pins with their depths. */
     Cursor<Root> list() {
-        return datastore
-                .scan(Space.NODE, NodeRows.from(NodeRows.PIN), NodeRows.to(NodeRows.PIN))
-                .map(row -> new Root(NodeRows.cidOfPin(row.key()), NodeRows.depth(row.value())));
+        return list(() -> {});
     }
 
-    /** The pins of those kinds. */
+    /** The same; {@code onUnreadable} runs for each row, or range of rows, that is corrupt. */
+    Cursor<Root> list(Runnable onUnreadable) {
+        return new ReadableRows<>(
+                datastore,
+                NodeRows.from(NodeRows.PIN),
+                row -> new Root(NodeRows.cidOfPin(row.key()), NodeRows.depth(row.value())),
+                onUnreadable);
+    }
+
+    /** The pins of those kinds; each is durable when it is returned. */
     Cursor<IpfsPin> list(Set<IpfsPinStatus> kinds) {
-        return list().map(root ->
-                        new IpfsPin(root.cid(), root.depth() == 0 ? IpfsPinStatus.DIRECT : IpfsPinStatus.RECURSIVE))
+        return list().map(root -> {
+                    awaitDurable(root.cid());
+                    return new IpfsPin(root.cid(), root.depth() == 0 ? IpfsPinStatus.DIRECT : IpfsPinStatus.RECURSIVE);
+                })
                 .filter(pin -> kinds.contains(pin.status()));
     }
 

@@ -13,24 +13,42 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.informer.InformerTicks;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** What is opened for one datastore. */
-record Storage(Datastore datastore, Blockstore blocks, Pins pins, Pinner pinner) {
+record Storage(Datastore datastore, Blockstore blocks, Pins pins, PinHealth health, Pinner pinner) {
     static Storage open(
             Datastore datastore,
+            Damage damage,
             EmbeddedSettings settings,
             Executors executors,
             Network network,
             InformerTicks ticks,
             Announcements announcements) {
         StorageLimit limit = new StorageLimit(settings.storageMaxBytes(), executors.clock());
-        Blockstore blocks = new Blockstore(datastore, limit, executors::nanoTime, network::haveNewBlock);
+        Blockstore blocks = new Blockstore(datastore, limit, damage, executors::nanoTime, network::haveNewBlock);
         Pins pins = new Pins(datastore);
         PinWalk.Watch watch = new PinWalk.Watch(settings.pinTimeout(), executors::nanoTime, network);
-        Pinner pinner = new Pinner(blocks, pins, new SharedSync(datastore), network, watch, ticks, announcements);
-        return new Storage(datastore, blocks, pins, pinner);
+        PinHealth health = new PinHealth(blocks, pins, executors.clock());
+        Pinner pinner = new Pinner(blocks, pins, health, network, watch, ticks, announcements);
+        return new Storage(datastore, blocks, pins, health, pinner);
+    }
+
+    Damage damage() {
+        return blocks.damage();
+    }
+
+    Verifier verifier() {
+        return new Verifier(blocks, health);
+    }
+
+    /** How a CID is pinned, damaged or not. */
+    IpfsPinStatus recordedStatus(Cid root) {
+        Integer depth = pins.depth(root);
+        return depth == null ? IpfsPinStatus.UNPINNED : pins.status(root, depth);
     }
 }

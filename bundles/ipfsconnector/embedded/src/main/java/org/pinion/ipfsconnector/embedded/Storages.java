@@ -36,7 +36,19 @@ final class Storages {
     Storages(Part<Datastore> datastore, Function<Datastore, Storage> opener) {
         this.datastore = datastore;
         this.opener = opener;
-        datastore.listen(() -> opened.keySet().removeIf(one -> !one.equals(datastore.now())));
+        datastore.listen(() -> opened.forEach((one, storage) -> {
+            if (!one.equals(datastore.now()) && opened.remove(one, storage)) {
+                storage.blocks().close();
+            }
+        }));
+    }
+
+    /** Stops running garbage collections from deleting. */
+    void close() {
+        for (Storage storage : opened.values()) {
+            storage.blocks().close();
+            storage.blocks().awaitWrites();
+        }
     }
 
     /** Null while there is no datastore. */

@@ -13,7 +13,9 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,16 +25,16 @@ import org.pinion.spi.ErrorCode;
 
 /**
  * Where a walk through a DAG is: the nodes above it, each with the links that are still to be followed. Links of nodes far
- * above are dropped when there are too many and read again later, so memory stays bounded. For one thread.
+ * above are dropped when there are too many and read again later, so memory stays bounded. A node that does not fit on
+ * the stack is deferred until the stack is empty, so a DAG of any depth can be walked. For one thread.
  */
 final class Trail {
-    /** Deepest DAG that is walked. */
-    static final int MAX_DEPTH = 100_000;
-
+    private static final int MAX_NODES = 100_000;
     private static final int MAX_LINKS = 50_000;
 
     private final Function<Cid, List<Cid>> reader;
     private final List<Node> nodes = new ArrayList<>();
+    private final Deque<Node> deferred = new ArrayDeque<>();
     private int links;
     private int firstLoaded;
 
@@ -42,18 +44,16 @@ final class Trail {
     }
 
     private static final class Node {
-        final Cid cid;
-        final int depthBelow;
+        final Step at;
 
         @Nullable
         List<Cid> links;
 
         int next;
 
-        Node(Cid cid, List<Cid> links, int depthBelow) {
-            this.cid = cid;
+        Node(Step at, @Nullable List<Cid> links) {
+            this.at = at;
             this.links = links;
-            this.depthBelow = depthBelow;
         }
     }
 
@@ -62,19 +62,33 @@ final class Trail {
      *
      * @param cid its target
      * @param depth levels below the target that are wanted too; negative = all
+     * @param level how far the target is below the root
      */
-    record Step(Cid cid, int depth) {}
+    record Step(Cid cid, int depth, int level) {
+        Step to(Cid child) {
+            return new Step(child, depth < 0 ? depth : depth - 1, level + 1);
+        }
+    }
 
-    /** Goes into a node: its links come next. */
+    /**
+     * Goes into a node: its links come next.
+     *
+     * @throws ClusterException {@code TOO_LARGE} if neither the stack nor the queue of deferred nodes has space
+     */
     void enter(Step at, List<Cid> children) {
         if (children.isEmpty()) {
             return;
         }
-        if (nodes.size() >= MAX_DEPTH) {
-            throw new ClusterException(
-                    ErrorCode.TOO_LARGE, "the DAG at " + at.cid() + " is deeper than " + MAX_DEPTH + " levels");
+        if (nodes.size() >= MAX_NODES) {
+            if (deferred.size() >= MAX_NODES) {
+                throw new ClusterException(
+                        ErrorCode.TOO_LARGE,
+                        "more than " + MAX_NODES + " branches are deeper than " + MAX_NODES + " levels at " + at.cid());
+            }
+            deferred.add(new Node(at, null));
+            return;
         }
-        nodes.add(new Node(at.cid(), children, at.depth() < 0 ? at.depth() : at.depth() - 1));
+        nodes.add(new Node(at, children));
         links += children.size();
         for (; links > MAX_LINKS && firstLoaded < nodes.size() - 1; firstLoaded++) {
             Node far = nodes.get(firstLoaded);
@@ -88,16 +102,19 @@ final class Trail {
     /** The next link to follow, or null when all were. */
     @Nullable
     Step next() {
-        while (!nodes.isEmpty()) {
+        while (!nodes.isEmpty() || !deferred.isEmpty()) {
+            if (nodes.isEmpty()) {
+                nodes.add(deferred.remove());
+            }
             Node node = nodes.get(nodes.size() - 1);
             List<Cid> children = node.links;
             if (children == null) {
-                children = reader.apply(node.cid);
+                children = reader.apply(node.at.cid());
                 node.links = children;
                 links += children.size();
             }
             if (node.next < children.size()) {
-                return new Step(children.get(node.next++), node.depthBelow);
+                return node.at.to(children.get(node.next++));
             }
             links -= children.size();
             nodes.remove(nodes.size() - 1);

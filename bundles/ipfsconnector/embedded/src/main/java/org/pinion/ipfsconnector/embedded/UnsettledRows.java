@@ -18,7 +18,6 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
@@ -31,8 +30,7 @@ final class UnsettledRows {
     /** Makes changes for every row; they are written in batches. */
     static void forEach(Datastore datastore, BiConsumer<WriteBatch, Row> change) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-        try (Cursor<Row> rows =
-                datastore.scan(Space.NODE, NodeRows.from(NodeRows.UNSETTLED), NodeRows.to(NodeRows.UNSETTLED))) {
+        try (Cursor<Row> rows = ReadableRows.of(datastore, NodeRows.from(NodeRows.UNSETTLED), row -> row)) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 change.accept(batch, row);
                 if (batch.changes().size() >= MAX_CHANGES) {

@@ -33,8 +33,7 @@ class AnnouncementsTest {
 
     private final ManualExecutors executors = new ManualExecutors();
     private final MemoryStore store = new MemoryStore();
-    private final Blockstore blocks =
-            new Blockstore(store, new StorageLimit(1L << 30, executors.clock()), executors::nanoTime, cid -> {});
+    private final Blockstore blocks = TestStores.blocks(store, executors::nanoTime);
     private final Pins pins = new Pins(store);
     private final List<Set<Multihash>> told = new ArrayList<>();
     private String failure = "";
@@ -43,7 +42,7 @@ class AnnouncementsTest {
         return new Announcements(
                 new Announcements.Plan(strategy, DAY),
                 this::provide,
-                () -> new Storage(store, blocks, pins, null),
+                () -> new Storage(store, blocks, pins, TestStores.health(blocks, pins), null),
                 executors);
     }
 
@@ -74,10 +73,10 @@ class AnnouncementsTest {
 
     private Cid pin(List<Block> from, Announcements announcements) {
         Cid root = pin(from);
-        Kept kept = blocks.keep();
-        from.forEach(block -> blocks.hold(kept, block.cid()));
+        Kept kept = blocks.holds().keep();
+        from.forEach(block -> blocks.holds().hold(kept, block.cid()));
         announcements.pinned(blocks, root, kept);
-        blocks.release(kept);
+        kept.close();
         return root;
     }
 

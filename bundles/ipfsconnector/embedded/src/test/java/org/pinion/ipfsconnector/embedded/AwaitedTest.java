@@ -28,17 +28,24 @@ class AwaitedTest {
 
     private final ManualExecutors executors = new ManualExecutors();
     private final MemoryStore store = new MemoryStore();
-    private final Blockstore blocks =
-            new Blockstore(store, new StorageLimit(1L << 30, executors.clock()), executors::nanoTime, cid -> {});
+    private final Blockstore blocks = TestStores.blocks(store, executors::nanoTime);
 
     private long collect() {
-        long removed = 0;
-        try (Collector garbage = new Collector(blocks, new Pins(store), executors::nanoTime, Long.MAX_VALUE)) {
-            while (garbage.next() != null) {
-                removed++;
-            }
-        }
-        return removed;
+        return TestStores.collect(blocks, MarkFilter.MAX_BITS);
+    }
+
+    /** The add is acknowledged and in the pin set, but the peer crashes before its node has pinned it. */
+    @Test
+    void anAcknowledgedAddIsNoGarbageAfterACrash() throws Exception {
+        List<Block> file = TestNode.deepFile(4, 20_000);
+        BlockWriter.write(Cursor.of(file), blocks, () -> false);
+        store.crash();
+        Blockstore restarted = TestStores.blocks(store, executors::nanoTime);
+
+        assertThat(TestStores.collect(restarted, MarkFilter.MAX_BITS)).isZero();
+        executors.advance(AN_HOUR.plusMinutes(1));
+        assertThat(TestStores.collect(restarted, MarkFilter.MAX_BITS)).isEqualTo(file.size());
+        assertThat(store.rows('a')).isZero();
     }
 
     /** Large adds come as their first megabytes, and then the rest. */

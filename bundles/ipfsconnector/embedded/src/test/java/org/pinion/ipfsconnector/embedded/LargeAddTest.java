@@ -18,7 +18,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -64,8 +63,7 @@ class LargeAddTest {
     }
 
     private Blockstore blocks() {
-        return new Blockstore(
-                store, new StorageLimit(Long.MAX_VALUE, InstantSource.system()), System::nanoTime, cid -> {});
+        return TestStores.blocks(store, System::nanoTime);
     }
 
     @Test
@@ -192,7 +190,7 @@ class LargeAddTest {
         node.ipfs.pin(pin).join();
         node.close();
 
-        TestNode again = node(); // holds of the add are gone
+        TestNode again = node();
         assertThat(again.ipfs.pinStatus(pin).join()).isEqualTo(IpfsPinStatus.RECURSIVE);
         assertThat(again.collect()).isEmpty();
         assertThat(again.hasAll(all)).isTrue();

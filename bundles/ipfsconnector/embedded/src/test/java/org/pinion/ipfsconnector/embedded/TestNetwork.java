@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -202,6 +203,7 @@ final class TestNetwork implements HostFactory, BlockExchanges {
         @Override
         public CompletableFuture<byte[]> get(Cid cid, Duration timeout) {
             CompletableFuture<byte[]> want = new CompletableFuture<>();
+            want.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
             wants.put(want, cid);
             mostWanted.accumulateAndGet(wants.size(), Math::max);
             want.whenComplete((data, failure) -> wants.remove(want));

@@ -19,6 +19,9 @@ import org.pinion.ipld.multiformats.Cid;
 
 /** The links of a block, whatever its codec. */
 public final class DagLinks {
+    /** The most levels of blocks, the root included, in a DAG that can be pinned, listed or exported. */
+    public static final int MAX_DEPTH = 100_000;
+
     private DagLinks() {}
 
     /**

@@ -1,0 +1,179 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.Pins.Root;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+
+/** Decides which pins count as complete, and records what walks find out about them. Any thread; blocks on the disk. */
+final class PinHealth {
+    static final String UNREADABLE_PINS = "records of the IPFS node's pins are corrupt";
+
+    /** The most blocks that a request for a status walks while damage is unlocated. */
+    private static final int MAX_STATUS_BLOCKS = 20_000;
+
+    private static final int MAX_ODD_PINS = 10;
+
+    private final Blockstore blocks;
+    private final Pins pins;
+    private final Damage damage;
+    private final InstantSource clock;
+    private final Map<Cid, Problem> oddPins = new ConcurrentHashMap<>();
+    private volatile @Nullable Instant unreadableSince;
+
+    PinHealth(Blockstore blocks, Pins pins, InstantSource clock) {
+        this.blocks = blocks;
+        this.pins = pins;
+        this.damage = blocks.damage();
+        this.clock = clock;
+    }
+
+    /**
+     * How a CID is held; other peers delete their copy on the strength of this answer. A damaged pin is unpinned.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} for a large pin while it is unknown whether damage affects it
+     */
+    IpfsPinStatus status(Cid cid, int wantedDepth) {
+        IpfsPinStatus status = pins.status(cid, wantedDepth);
+        if (status == IpfsPinStatus.UNPINNED || isDamaged(cid, false, MAX_STATUS_BLOCKS)) {
+            return IpfsPinStatus.UNPINNED;
+        }
+        pins.awaitDurable(cid);
+        return status;
+    }
+
+    /** The pins of those kinds that are not known to be damaged. */
+    Cursor<IpfsPin> list(Set<IpfsPinStatus> kinds) {
+        return pins.list(kinds).filter(pin -> !damage.hasPin(pin.cid()));
+    }
+
+    /** Whether a pin needs repair. It is walked if it is {@code suspect} or if damage is unlocated. */
+    boolean isDamaged(Cid cid, boolean suspect) {
+        return isDamaged(cid, suspect, Long.MAX_VALUE);
+    }
+
+    private boolean isDamaged(Cid cid, boolean suspect, long maxBlocks) {
+        // in this order: an audit records the pin before it ends
+        boolean uncertain = suspect || damage.isUnlocated();
+        if (damage.hasPin(cid)) {
+            return true;
+        }
+        Integer depth = uncertain ? pins.depth(cid) : null;
+        if (depth == null) {
+            return false;
+        }
+        AtomicLong left = new AtomicLong(maxBlocks);
+        PinScan scan = new PinScan(blocks, block -> {
+            if (left.decrementAndGet() < 0) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "the IPFS node has damaged blocks and is still checking whether " + cid
+                                + " needs them; try again later");
+            }
+        });
+        return !scan(scan, new Root(cid, depth)).damaged().isEmpty();
+    }
+
+    private PinScan.Result scan(PinScan scan, Root root) {
+        PinScan.Result result = scan.scan(root);
+        if (!result.damaged().isEmpty()) {
+            ifStillPinned(root, () -> damage.addPin(root.cid(), result.damaged().get(0)));
+        }
+        String oddity = result.oddity();
+        if (oddity != null && oddPins.size() < MAX_ODD_PINS) {
+            String text = "pin " + root.cid() + " cannot be exported, or fetched by another peer: " + oddity
+                    + "; its blocks are kept; pin its parts instead";
+            ifStillPinned(
+                    root,
+                    () -> oddPins.putIfAbsent(root.cid(), new Problem("ipfs-pin-unsupported", text, clock.instant())));
+        }
+        return result;
+    }
+
+    /** Walks every pin and records what is wrong with it; returns false if records of pins were unreadable. */
+    boolean scanAll(PinScan scan, BiConsumer<Root, PinScan.Result> results) {
+        AtomicBoolean unreadable = new AtomicBoolean();
+        try (Cursor<Root> roots = pins.list(() -> unreadable.set(true))) {
+            for (Root root = roots.next(); root != null; root = roots.next()) {
+                results.accept(root, scan(scan, root));
+            }
+        }
+        if (!unreadable.get()) {
+            unreadableSince = null;
+        } else if (unreadableSince == null) {
+            unreadableSince = clock.instant();
+        }
+        return !unreadable.get();
+    }
+
+    /** A check that began in that {@link Damage#epoch} read every block of the pin. */
+    void repaired(Root root, long checkedIn) {
+        ifStillPinned(root, () -> damage.pinRepaired(root.cid(), checkedIn));
+    }
+
+    /** A walk can outlast its pin, whose blocks are then rightly gone. */
+    private void ifStillPinned(Root root, Runnable action) {
+        pins.locked(root.cid(), () -> {
+            if (Integer.valueOf(root.depth()).equals(pins.depth(root.cid()))) {
+                action.run();
+            }
+        });
+    }
+
+    /** Drops what is recorded about a CID that is not pinned any more. */
+    void forgetIfUnpinned(Cid cid) {
+        if (!damage.hasPin(cid) && !oddPins.containsKey(cid)) {
+            return;
+        }
+        pins.locked(cid, () -> {
+            if (pins.depth(cid) == null) {
+                damage.forgetPin(cid);
+                oddPins.remove(cid);
+            }
+        });
+    }
+
+    /** Never blocks. */
+    List<Problem> problems() {
+        List<Problem> all = new ArrayList<>(damage.problems());
+        oddPins.values().stream().min(Comparator.comparing(Problem::since)).ifPresent(all::add);
+        Instant since = unreadableSince;
+        if (since != null) {
+            all.add(new Problem(
+                    "ipfs-pins-unreadable",
+                    UNREADABLE_PINS + ", so garbage collection removes nothing; \"recover\" pins the cluster's content"
+                            + " again, and other pins have to be added again; check this disk",
+                    since));
+        }
+        return all;
+    }
+}
