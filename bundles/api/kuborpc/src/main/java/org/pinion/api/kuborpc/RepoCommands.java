@@ -61,6 +61,7 @@ final class RepoCommands {
         boolean silent = call.flag("silent", false);
         Reply.Values out = Reply.values(call);
         int failures = 0;
+        boolean listed = false;
         String lastError = "";
         try (Cursor<RepoGc.Removed> removed = node.repo().collectGarbage()) {
             for (RepoGc.Removed one = removed.next(); one != null; one = removed.next()) {
@@ -72,11 +73,15 @@ final class RepoCommands {
                         out.put(Json.object("Error", one.error()));
                     }
                 } else if (cid != null && !silent) {
+                    listed = true;
                     out.put(Json.object("Key", Json.object("/", cid.toString())));
                 }
             }
         }
         if (failures > 0) {
+            if (listed || streamErrors) {
+                out.flush();
+            }
             throw new KuboException("encountered " + failures + " errors during gc run: " + lastError);
         }
         out.flush();

@@ -199,7 +199,18 @@ final class Collector implements Cursor<Removed> {
                     awaitedBlocks,
                     awaitedBytes);
         }
-        // on a full disk also without removals: an earlier collection may have been stopped before its compaction
+        try {
+            compact();
+        } catch (ClusterException failed) {
+            if (failed.code() != ErrorCode.STORAGE) {
+                throw failed;
+            }
+            results.add(new Removed(null, "the space of removed blocks was not freed: " + failed.getMessage()));
+        }
+    }
+
+    /** On a full disk also without removals: an earlier collection may have been stopped before its compaction. */
+    private void compact() {
         boolean isFull = store.datastore().availableBytes() == 0;
         if (isFull) {
             store.datastore().compact(Space.NODE);

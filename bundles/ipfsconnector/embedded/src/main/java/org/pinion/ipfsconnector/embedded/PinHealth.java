@@ -170,8 +170,9 @@ final class PinHealth {
         if (since != null) {
             all.add(new Problem(
                     "ipfs-pins-unreadable",
-                    UNREADABLE_PINS + ", so garbage collection removes nothing; \"recover\" pins the cluster's content"
-                            + " again, and other pins have to be added again; check this disk",
+                    UNREADABLE_PINS
+                            + ", so garbage collection removes nothing; check this disk. If \"recover\" does not"
+                            + " end this, stop the peer and run \"ipfs-cluster-service datastore salvage\"",
                     since));
         }
         return all;

@@ -161,8 +161,10 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
         Blockstore blocks = storage.blocks();
         if (damage.isUnlocated()) {
             long epoch = damage.epoch();
-            storage.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {});
-            damage.audited(epoch);
+            // a pin that cannot be listed may need the block too
+            if (storage.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {})) {
+                damage.audited(epoch);
+            }
         }
         if (tracker.now() != null && trackerBehind.getAndSet(false)) {
             notifyTracker(damage);
