@@ -57,6 +57,8 @@ spec:
                   export CLUSTER_ID=$BOOTSTRAP_PEER_ID CLUSTER_PRIVATEKEY=$BOOTSTRAP_PEER_PRIV_KEY
               else
                   peers=/dns4/${HOSTNAME%-*}-0.ipfs-cluster-peers/tcp/9096/p2p/$BOOTSTRAP_PEER_ID${peers:+,$peers}
+                  # where only the first peer is trusted, pins made on the others would reach nobody
+                  [ "$CLUSTER_CRDT_TRUSTEDPEERS" != "$BOOTSTRAP_PEER_ID" ] || export CLUSTER_FOLLOWERMODE=true
               fi
               exec entrypoint.sh daemon --no-trust ${peers:+--bootstrap "$peers"}
           envFrom:

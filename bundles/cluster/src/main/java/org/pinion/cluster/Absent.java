@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.exec.Executors;
@@ -31,9 +32,6 @@ final class Absent implements AlertListener {
     /** Code of the problem that a member is away. */
     static final String CODE = "peer-away";
 
-    static final String TEXT =
-            "nothing is heard of it; start it, or see whether the network between the peers works. Its pins go to others as"
-                    + " far as there is room";
     /** A CRDT has no list of members: who is away for longer counts as gone for good. */
     static final Duration MEMORY = Duration.ofDays(1);
 
@@ -41,6 +39,7 @@ final class Absent implements AlertListener {
 
     private final PeerId self;
     private final Executors executors;
+    private final Part<ClusterConfig> config;
     private final Part<Monitor> monitor;
     private final Part<Consensus> consensus;
     private final Part<Quorum> quorum;
@@ -50,6 +49,7 @@ final class Absent implements AlertListener {
     Absent(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
+        config = peer.part(ClusterConfig.class);
         monitor = peer.part(Monitor.class);
         consensus = peer.part(Consensus.class);
         quorum = peer.part(Quorum.class);
@@ -65,6 +65,12 @@ final class Absent implements AlertListener {
                 }
             }
         }
+    }
+
+    /** The text of the problem. */
+    String text() {
+        return "nothing is heard of it; start it, or see whether the network between the peers works. "
+                + RepinningAdvice.of(config.now());
     }
 
     /** Who is away now, and since when. */

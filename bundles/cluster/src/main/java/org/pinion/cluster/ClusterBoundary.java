@@ -69,16 +69,18 @@ final class ClusterBoundary {
         }
         NamedCluster named = this.named.now();
         Affiliation affiliation = named == null ? Affiliation.UNKNOWN : named.affiliation(peer);
-        if (affiliation != Affiliation.UNKNOWN) {
+        if (affiliation == Affiliation.SAME) {
+            return false;
+        }
+        Monitor monitor = this.monitor.now();
+        String ping = monitor == null
+                ? ""
+                : monitor.latest("ping", peer).map(Metric::value).orElse("");
+        if (!PingValue.namesACluster(ping)) {
             return affiliation == Affiliation.OTHER;
         }
         String own = own();
-        Monitor monitor = this.monitor.now();
-        return !own.isEmpty()
-                && monitor != null
-                && monitor.latest("ping", peer)
-                        .filter(ping -> PingValue.namesAnotherCluster(ping.value(), own))
-                        .isPresent();
+        return !own.isEmpty() && PingValue.namesAnotherCluster(ping, own);
     }
 
     /** The members of this cluster whose pings are valid now, other than this peer, with those pings. */

@@ -15,20 +15,23 @@ package org.pinion.cluster;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinType;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
@@ -40,166 +43,212 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many pins have fewer living peers than they want, or more. The pin set is read through only after a change, of it or of the
- * living members, that can change these numbers, and then for a fiftieth of the time at most. Any thread.
+ * Reports how many pins have fewer complete copies than they need, or more than they want. It decides when a {@link
+ * CopyCensus} runs: after a change of the pin set, the members or their problems, and otherwise every {@code
+ * pin_recover_interval}, which is when trackers notice lost pins. A long count is followed by a long pause. Any thread.
  */
 final class Copies implements PinsetListener, ProblemSource, FigureSource {
     /** Code of the problem that pins have too few copies; every member sees it by itself. */
     static final String TOO_FEW = "too-few-copies";
-    /** Peers that go and come back soon, and pins that are given to others, are not worth a look. */
-    static final Duration SETTLED = Duration.ofSeconds(30);
+    /** Ping intervals for which the members must be unchanged, so that a restart raises no alarm. */
+    static final int PINGS_UNTIL_SETTLED = 2;
+    /** Ping intervals that a new pin gets to reach its holders. */
+    static final int PINGS_UNTIL_KNOWN = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(10);
+    /** The pause after a count is so many times what the count took beyond {@link #NEGLIGIBLE}. */
     private static final int REST = 50;
 
+    private static final Duration NEGLIGIBLE = Duration.ofMillis(300);
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+    /** Where members come and go all the time they never settle; so many ping intervals are waited at most. */
+    private static final int PINGS_UNTIL_FORCED = 40;
+
+    private final PeerId self;
     private final Executors executors;
     private final Workers workers;
+    private final Part<ClusterConfig> config;
     private final Part<Monitor> monitor;
+    private final Part<TrustPolicy> trust;
     private final Part<PinState> state;
-    /** A pin may have the wrong number of copies that had not. */
-    private volatile boolean suspect = true;
-    /** A pin came, changed or went, so that one may have the right number that had not. */
+    private final ClusterBoundary boundary;
+    private final CopyReports reports;
+    private final LastingProblem problem;
+    private volatile boolean due = true;
+    /** There are new pins, which are worth counting once they have had time to reach their holders. */
     private volatile boolean changed;
 
-    private volatile Set<PeerId> living = Set.of();
-    private volatile @Nullable Result result;
+    private volatile Set<PeerId> live = Set.of();
+    private volatile CopyCensus.@Nullable Result result;
 
     /** Guarded by this, like all below. */
-    private long livingSince;
+    private Set<Episodes.Trouble> troubles = Set.of();
 
+    private long unchangedNanos;
+    private long liveSinceNanos;
+    private long settledNanos;
+    private long countedNanos;
     private long nextNanos;
     private boolean running;
 
-    /** What one reading found; the example is of those with too few. */
-    private record Result(
-            long tooFew, long tooMany, @Nullable Cid example, Instant since) {}
-
     Copies(LocalPeer peer) {
+        self = peer.id();
         executors = peer.executors();
         workers = peer.workers();
+        config = peer.part(ClusterConfig.class);
         monitor = peer.part(Monitor.class);
+        trust = peer.part(TrustPolicy.class);
         state = peer.part(PinState.class);
-        livingSince = executors.nanoTime();
-        nextNanos = livingSince;
+        boundary = new ClusterBoundary(peer);
+        reports = new CopyReports(peer);
+        problem = new LastingProblem(TOO_FEW, Duration.ZERO, executors);
+        nextNanos = executors.nanoTime();
+        settledNanos = nextNanos;
     }
 
     @Override
     public void pinned(Pin pin) {
         changed = true;
-        if (surplus(pin, living) != 0) {
-            suspect = true;
+        if (!pin.isEverywhere() && !live.containsAll(pin.allocations())) {
+            due = true;
         }
     }
 
     @Override
     public void unpinned(Pin pin) {
-        changed = true;
+        // a count that found a shortage is repeated anyway
     }
 
-    /** Counts anew in the background when there is a reason. */
-    void look() {
+    /**
+     * Counts anew in the background when there is a reason.
+     *
+     * @param troubles the present problems of all peers
+     */
+    void look(Set<Episodes.Trouble> troubles) {
+        ClusterConfig config = this.config.now();
         Monitor monitor = this.monitor.now();
+        TrustPolicy trust = this.trust.now();
         PinState state = this.state.now();
-        if (monitor == null || state == null) {
+        // a peer pings once it is ready; until then it may not know the members
+        if (config == null
+                || monitor == null
+                || trust == null
+                || state == null
+                || monitor.latest("ping", self).isEmpty()) {
             return;
         }
-        Set<PeerId> there = monitor.latest("ping").stream().map(Metric::peer).collect(Collectors.toSet());
-        synchronized (this) {
-            long now = executors.nanoTime();
-            if (!there.equals(living)) {
-                living = there;
-                livingSince = now;
-                suspect = true;
-            }
-            Result last = result;
-            boolean due = suspect || (changed && last != null && last.tooFew + last.tooMany > 0);
-            if (!due || running || now - livingSince < SETTLED.toNanos() || now - nextNanos < 0) {
-                return;
-            }
-            running = true;
-            changed = false;
-            suspect = false;
+        ClusterSettings settings = config.settings();
+        CopyCensus.Members members = members(trust, settings);
+        if (begin(members.live(), troubles, settings)) {
+            long began = executors.nanoTime();
+            workers.call("too many calls at once", () -> count(state, members, settings))
+                    .whenComplete((found, failure) -> end(began, failure, settings));
         }
-        workers.call("too many calls at once", () -> count(state, there)).whenComplete((found, failure) -> {
-            if (failure != null) {
-                suspect = true;
-                LOG.debug(
-                        "copies could not be counted: {}",
-                        ClusterException.of(failure).getMessage());
-            }
-            synchronized (this) {
-                running = false;
-            }
-        });
     }
 
-    /** Living copies of a pin above the most that it wants; negative = below the least. */
-    private static int surplus(Pin pin, Set<PeerId> living) {
-        if (pin.isEverywhere() || (pin.type() != PinType.DATA && pin.type() != PinType.SHARD)) {
-            return 0;
-        }
-        int copies = 0;
-        for (PeerId peer : pin.allocations()) {
-            copies += living.contains(peer) ? 1 : 0;
-        }
-        int least = pin.options().replicationMin();
-        return copies < least
-                ? copies - least
-                : Math.max(0, copies - pin.options().replicationMax());
+    /** This peer comes first because asking it is cheapest. A follower asks nobody else, since nobody has to trust it. */
+    private CopyCensus.Members members(TrustPolicy trust, ClusterSettings settings) {
+        List<PeerId> others =
+                boundary.otherLiveMembers().stream().map(Metric::peer).toList();
+        Set<PeerId> all = new LinkedHashSet<>(List.of(self));
+        others.stream().filter(trust::isTrusted).forEach(all::add);
+        all.addAll(others);
+        return new CopyCensus.Members(all, settings.followerMode() ? Set.copyOf(others) : Set.of(), trust::isTrusted);
     }
 
-    private Result count(PinState state, Set<PeerId> living) {
-        long began = executors.nanoTime();
-        long tooFew = 0;
-        long tooMany = 0;
-        Cid example = null;
-        try (Cursor<Pin> pins = state.list(null)) {
-            for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
-                int surplus = surplus(pin, living);
-                if (surplus < 0) {
-                    tooFew++;
-                    example = example == null ? pin.cid() : example;
-                } else if (surplus > 0) {
-                    tooMany++;
-                }
-            }
+    private synchronized boolean begin(
+            Set<PeerId> liveNow, Set<Episodes.Trouble> troublesNow, ClusterSettings settings) {
+        long now = executors.nanoTime();
+        long ping = settings.monitorPingInterval().toNanos();
+        if (!liveNow.equals(live)) {
+            live = liveNow;
+            liveSinceNanos = now;
+            due = true;
+        }
+        if (!troublesNow.equals(troubles)
+                || now - countedNanos >= settings.pinRecoverInterval().toNanos()) {
+            troubles = Set.copyOf(troublesNow);
+            due = true;
+        }
+        if (!changed) {
+            unchangedNanos = now;
+        } else if (now - unchangedNanos >= PINGS_UNTIL_KNOWN * ping) {
+            due = true;
+        }
+        if (now - liveSinceNanos < PINGS_UNTIL_SETTLED * ping && now - settledNanos < PINGS_UNTIL_FORCED * ping) {
+            return false;
+        }
+        settledNanos = now;
+        if (!due || running || now - nextNanos < 0) {
+            return false;
+        }
+        running = true;
+        due = false;
+        changed = false;
+        unchangedNanos = now;
+        countedNanos = now;
+        return true;
+    }
+
+    private CopyCensus.Result count(PinState state, CopyCensus.Members members, ClusterSettings settings) {
+        Instant now = executors.clock().instant();
+        Duration grace = settings.monitorPingInterval().multipliedBy(PINGS_UNTIL_KNOWN);
+        Predicate<Pin> isNew = pin -> {
+            Instant made = pin.timestamp();
+            return made != null && Duration.between(made, now).abs().compareTo(grace) < 0;
+        };
+        CopyCensus.Result last = result;
+        Set<Cid> earlier = last == null ? Set.of() : last.lacking();
+        CopyCensus.Result found =
+                new CopyCensus(state, reports, members, isNew, earlier, executors.nanoTime()).count(CopyCensus.SLICE);
+        result = found;
+        if (found.skippedNew()) {
+            changed = true;
+        }
+        if (!found.lacking().isEmpty() || found.tooMany() > 0) {
+            due = true;
+        }
+        return found;
+    }
+
+    private synchronized void end(long beganNanos, @Nullable Throwable failure, ClusterSettings settings) {
+        if (failure != null) {
+            due = true;
+            LOG.debug(
+                    "copies could not be counted: {}",
+                    ClusterException.of(failure).getMessage());
         }
         long now = executors.nanoTime();
-        synchronized (this) {
-            nextNanos = now + Math.max(SHORTEST_PAUSE.toNanos(), REST * (now - began));
-        }
-        Result last = result;
-        Instant since =
-                last != null && last.tooFew > 0 ? last.since : executors.clock().instant();
-        Result found = new Result(tooFew, tooMany, example, since);
-        result = found;
-        return found;
+        long rest = Math.min(REST * (now - beganNanos - NEGLIGIBLE.toNanos()), LONGEST_PAUSE.toNanos());
+        nextNanos = now + Math.max(settings.monitorPingInterval().toNanos(), rest);
+        running = false;
     }
 
     @Override
     public List<Problem> problems() {
-        Result last = result;
-        if (last == null || last.tooFew == 0) {
-            return List.of();
+        CopyCensus.Result last = result;
+        if (last == null || last.tooFew() == 0) {
+            return problem.look(null);
         }
-        String text = (last.tooFew == 1 ? "1 pin has" : last.tooFew + " pins have")
-                + " fewer living peers than replication_factor_min wants, for example " + last.example
-                + "; start the peers that are away, or add peers or room and pin again";
-        return List.of(new Problem(TOO_FEW, text, last.since));
+        return problem.look((last.tooFew() == 1 ? "1 pin has" : last.tooFew() + " pins have")
+                + " fewer complete copies than replication_factor_min requires; for example, ipfs-cluster-ctl status "
+                + last.example() + " shows which peers lack one. Start the peers that are offline, and run"
+                + " ipfs-cluster-ctl recover --all for pins that failed. " + RepinningAdvice.of(config.now()));
     }
 
     @Override
     public List<Figure> figures() {
-        Result last = result;
+        CopyCensus.Result last = result;
         return last == null
                 ? List.of()
                 : List.of(
                         Figure.gauge(
                                 "pinion_pins_too_few_copies",
-                                "Pins with fewer living peers than they want",
-                                last.tooFew),
+                                "Pins with fewer complete copies than their minimum",
+                                last.tooFew()),
                         Figure.gauge(
-                                "pinion_pins_too_many_copies", "Pins with more peers than they want", last.tooMany));
+                                "pinion_pins_too_many_copies",
+                                "Pins with more complete copies than their maximum",
+                                last.tooMany()));
     }
 }

@@ -31,6 +31,7 @@ final class Known {
     private final Part<Monitor> monitor;
     private final Clocks clocks;
     private final Room room;
+    private final ForeignMembers foreign;
 
     Known(LocalPeer peer) {
         self = peer.id();
@@ -38,6 +39,7 @@ final class Known {
         monitor = peer.part(Monitor.class);
         clocks = new Clocks(peer);
         room = new Room(peer);
+        foreign = new ForeignMembers(peer);
     }
 
     /** The last ping's value, expired ones too. */
@@ -62,6 +64,10 @@ final class Known {
         String clock = own ? "" : clocks.describe(peer);
         if (!clock.isEmpty()) {
             all.put(Clocks.APART, clock);
+        }
+        String cluster = foreign.describe(peer);
+        if (!cluster.isEmpty()) {
+            all.put(ForeignMembers.CODE, cluster);
         }
         if (!own && room.full().contains(peer)) {
             all.putIfAbsent(Room.DISK_FULL, Room.TEXT);

@@ -104,6 +104,11 @@ record PingValue(
         return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, reachability, now);
     }
 
+    /** Whether a value announces any cluster. */
+    static boolean namesACluster(String json) {
+        return json.contains(CLUSTER_KEY);
+    }
+
     /** Whether a value announces a cluster other than {@code cluster}. It does not parse: allocations call it. */
     static boolean namesAnotherCluster(String json, String cluster) {
         int at = json.indexOf(CLUSTER_KEY);

@@ -125,6 +125,7 @@ public final class ProblemSources {
         SortedMap<String, Problem> all = byCode();
         all.remove(Clocks.APART);
         all.remove(Copies.TOO_FEW);
+        all.remove(ForeignMembers.CODE);
         return all;
     }
 

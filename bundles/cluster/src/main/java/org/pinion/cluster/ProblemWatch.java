@@ -32,6 +32,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
@@ -61,6 +62,9 @@ final class ProblemWatch {
     private final Copies copies;
     private final Runnable pingNow;
     private final Lane lane;
+    private final TrustCheck trust;
+    private final DuplicateIdentities duplicates;
+    private final List<ProblemSource> checks;
     private final Episodes episodes = new Episodes();
     private final Chronicle chronicle = new Chronicle();
     private Set<String> told = Set.of();
@@ -84,15 +88,20 @@ final class ProblemWatch {
         copies = new Copies(peer);
         this.pingNow = pingNow;
         lane = executors.lane("cluster.problems", MAX_QUEUED);
+        trust = new TrustCheck(peer, lane);
+        duplicates = new DuplicateIdentities(peer, lane);
+        checks = List.of(new ForeignMembers(peer), trust, duplicates);
     }
 
     void start() {
+        checks.forEach(problems::setSource);
         lane.execute(this::round);
     }
 
     private void round() {
         lane.schedule(ROUND, this::round);
-        copies.look();
+        trust.look();
+        duplicates.look();
         SortedMap<String, Problem> own = problems.byCode();
         Map<Trouble, String> all = new LinkedHashMap<>();
         Map<Trouble, Instant> since = new HashMap<>();
@@ -105,6 +114,7 @@ final class ProblemWatch {
             monitor.latest("ping").forEach(ping -> foreign(ping, all, since));
             seen(all, since);
         }
+        copies.look(all.keySet());
         List<Change> changes = episodes.look(all, executors.nanoTime());
         chronicle.look(all, since, this::nameOf, changes, executors.clock().instant());
         changes.forEach(this::tell);
@@ -130,7 +140,7 @@ final class ProblemWatch {
             }
         });
         absent.now().forEach((peer, when) -> {
-            all.put(new Trouble(peer, Absent.CODE), Absent.TEXT);
+            all.put(new Trouble(peer, Absent.CODE), absent.text());
             since.put(new Trouble(peer, Absent.CODE), when);
         });
         if (host.now() instanceof RoutedHost routed) {
@@ -183,5 +193,7 @@ final class ProblemWatch {
 
     void close() {
         lane.close();
+        checks.forEach(problems::unsetSource);
+        duplicates.close();
     }
 }

@@ -15,7 +15,6 @@ package org.pinion.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.cluster.Fakes.SELF;
-import static org.pinion.cluster.Fakes.cid;
 import static org.pinion.cluster.Fakes.peer;
 
 import java.time.Duration;
@@ -30,8 +29,6 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
@@ -152,59 +149,14 @@ class ClusterHealthTest {
     }
 
     @Test
-    void pinsWithFewerLivingPeersThanTheyWantAreCounted() {
-        Copies copies = watch.copies();
-        fakes.problems.setSource(copies);
-        fakes.state.pins.put(cid(1), pin(1, 2, 3, SELF, peer(2)));
-        fakes.state.pins.put(cid(2), pin(2, 2, 3, SELF, peer(3)));
-        fakes.state.pins.put(cid(3), pin(3, 1, 1, SELF, peer(2)));
-        fakes.state.pins.put(cid(4), pin(4, -1, -1));
-        ping(SELF, Duration.ofHours(9));
-        ping(peer(2), Duration.ofHours(9));
-        watch.start();
-        assertThat(copies.problems()).isEmpty();
-        fakes.executors.advance(Copies.SETTLED.plus(ProblemWatch.ROUND));
-        fakes.executors.advance(ProblemWatch.ROUND);
-        assertThat(health.problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.code()).isEqualTo("too-few-copies");
-            assertThat(problem.text()).startsWith("1 pin has").contains(cid(2).toString());
-        });
-        assertThat(copies.figures()).extracting(figure -> figure.value()).containsExactly(1.0, 1.0);
-        assertThat(fakes.problems.forOthers()).as("each sees it by itself").isEmpty();
-
-        ping(peer(3), Duration.ofHours(9));
-        fakes.executors.advance(Duration.ofMinutes(1));
-        assertThat(health.problems()).isEmpty();
-        assertThat(copies.figures()).extracting(figure -> figure.value()).containsExactly(0.0, 1.0);
-    }
-
-    @Test
-    void thePinSetIsReadAgainOnlyWhenTheCountOfCopiesCanHaveChanged() {
-        Copies copies = watch.copies();
-        ping(SELF, Duration.ofHours(9));
-        watch.start();
-        fakes.executors.advance(Duration.ofMinutes(1));
-        int listings = fakes.state.listings;
-
-        pinAndWait(copies, pin(1, 1, 1, SELF));
-        assertThat(fakes.state.listings).isEqualTo(listings).isPositive();
-
-        pinAndWait(copies, pin(2, 1, 1, peer(2)));
-        assertThat(copies.problems()).hasSize(1);
-
-        pinAndWait(copies, pin(2, 1, 1, SELF));
-        assertThat(copies.problems()).isEmpty();
-    }
-
-    private void pinAndWait(Copies copies, Pin pin) {
-        fakes.state.pins.put(pin.cid(), pin);
-        copies.pinned(pin);
-        fakes.executors.advance(Duration.ofMinutes(1));
-    }
-
-    private static Pin pin(int number, int min, int max, PeerId... holders) {
-        return Pin.of(cid(number), PinOptions.builder().replication(min, max).build())
-                .withAllocations(List.of(holders));
+    void anOfflinePeerPromisesRepinningOnlyWhileThatIsOn() {
+        assertThat(watch.absent().text())
+                .contains("Repinning is off", "stay allocated")
+                .doesNotContain("other peers");
+        fakes.settings(Fakes.settings(false, false));
+        assertThat(watch.absent().text()).contains("allocated to other peers");
+        fakes.settings(Fakes.settings(true, false));
+        assertThat(watch.absent().text()).doesNotContain("other peers");
     }
 
     @Test

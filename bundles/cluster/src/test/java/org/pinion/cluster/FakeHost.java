@@ -51,6 +51,7 @@ final class FakeHost implements Host, Peerstore {
     Reachability heard = Reachability.UNKNOWN;
     final Set<PeerId> protectedPeers = new java.util.HashSet<>();
     final Map<String, List<Multiaddr>> names = new HashMap<>();
+    final Map<String, StreamHandler> handlers = new HashMap<>();
     int lookedUp;
     IOException failure = new IOException("connection refused");
 
@@ -160,11 +161,13 @@ final class FakeHost implements Host, Peerstore {
 
     @Override
     public void handle(String protocol, StreamHandler handler) {
-        throw new UnsupportedOperationException(protocol);
+        handlers.put(protocol, handler);
     }
 
     @Override
-    public void unhandle(String protocol) {}
+    public void unhandle(String protocol) {
+        handlers.remove(protocol);
+    }
 
     @Override
     public void close() {}

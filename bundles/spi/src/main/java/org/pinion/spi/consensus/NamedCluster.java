@@ -32,7 +32,7 @@ public interface NamedCluster {
     enum Affiliation {
         /** This one. */
         SAME,
-        /** One with another name. */
+        /** One with another name, now or when the protocol last showed it. */
         OTHER,
         /** The protocol does not show it, for example because the peer is starting or is not connected directly. */
         UNKNOWN

@@ -16,6 +16,7 @@ package org.pinion.consensus.crdt;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.consensus.crdt.Complaints.Fault;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.MessageValidator.Verdict;
@@ -28,10 +29,15 @@ import org.pinion.spi.consensus.NamedCluster;
 
 /** The topic on which trusted peers announce heads. */
 final class HeadsTopic implements NamedCluster, AutoCloseable {
+    private static final int MAX_OUTSIDERS = 4096;
+
     private final PubSub pubsub;
     private final String clusterName;
     private final Topic topic;
     private final Complaints complaints;
+    /** Subscriptions are lost with a connection, while the peer's metrics may still arrive through others. */
+    private final Set<PeerId> outsiders = ConcurrentHashMap.newKeySet();
+
     private volatile List<Registration> registrations = List.of();
 
     /** Joins it, so that messages of others are judged; none is heard before {@link #subscribe}. */
@@ -57,11 +63,15 @@ final class HeadsTopic implements NamedCluster, AutoCloseable {
     public Affiliation affiliation(PeerId peer) {
         Set<String> topics = pubsub.subscriptions(peer);
         if (topics.contains(topic.name())) {
+            outsiders.remove(peer);
             return Affiliation.SAME;
         }
         // the subscription to this topic may have arrived since the check above
         boolean other = topics.stream().anyMatch(name -> TopicName.isOfACluster(name) && !name.equals(topic.name()));
-        return other ? Affiliation.OTHER : Affiliation.UNKNOWN;
+        if (other && outsiders.size() < MAX_OUTSIDERS) {
+            outsiders.add(peer);
+        }
+        return other || outsiders.contains(peer) ? Affiliation.OTHER : Affiliation.UNKNOWN;
     }
 
     /** Hands heads and newcomers to {@code peer}; once. In the lane. */
