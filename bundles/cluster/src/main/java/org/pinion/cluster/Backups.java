@@ -32,6 +32,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.config.BackupSettings;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -136,7 +137,7 @@ final class Backups implements ProblemSource {
     void copy() throws IOException {
         Path newest = file(0);
         Path part = newest.resolveSibling("pins.part");
-        Files.createDirectories(newest.resolveSibling("."));
+        DurableFiles.createDirectories(newest.resolveSibling(".").normalize());
         try {
             long count = write(part);
             if (count == 0) {
@@ -148,12 +149,13 @@ final class Backups implements ProblemSource {
                         newest, FileTime.from(executors.clock().instant()));
                 return;
             }
+            DurableFiles.sync(part);
             for (int i = planned.keep() - 1; i > 0; i--) {
                 if (Files.exists(file(i - 1))) {
                     Files.move(file(i - 1), file(i), StandardCopyOption.REPLACE_EXISTING);
                 }
             }
-            Files.move(part, newest, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.rename(part, newest);
             removeBeyond(planned.keep());
             LOG.info("saved {} pins to {}", count, newest);
         } finally {

@@ -25,6 +25,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import org.pinion.spi.datastore.DurableFiles;
 
 /** Writes a peer's files so that they are whole or not there. */
 final class Disk {
@@ -37,7 +38,7 @@ final class Disk {
     private Disk() {}
 
     static void makeFolder(Path folder) throws IOException {
-        Files.createDirectories(folder, OWNER_FOLDER);
+        DurableFiles.createDirectories(folder, OWNER_FOLDER);
     }
 
     /** Replaces a file that only its owner may read. */
@@ -52,7 +53,7 @@ final class Disk {
             }
             out.force(true);
         }
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.rename(draft, file);
     }
 
     /** Keeps a file as {@code NAME.old.0}; older ones move up, the oldest goes. Returns the copy. */
@@ -63,7 +64,12 @@ final class Disk {
                 Files.move(younger, old(file, i), StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        return Files.copy(file, old(file, 0), StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+        Path copy =
+                Files.copy(file, old(file, 0), StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+        // the original, which may hold the only copy of a key, is replaced next
+        DurableFiles.sync(copy);
+        DurableFiles.syncParent(copy);
+        return copy;
     }
 
     private static Path old(Path file, int number) {

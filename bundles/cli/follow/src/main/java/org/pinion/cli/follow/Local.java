@@ -14,12 +14,13 @@
 package org.pinion.cli.follow;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.spi.config.FollowerShare;
+import org.pinion.spi.datastore.DurableFiles;
 
 /**
  * What a follower decides for its own machine; it stands in {@code local.json} of the peer's folder.
@@ -51,7 +52,8 @@ record Local(String ipfs, String share) {
             parts.add("\"ipfs_connector\": {\"embedded\": {}}");
         }
         if (!parts.isEmpty()) {
-            Files.writeString(folder.resolve("local.json"), "{" + String.join(", ", parts) + "}\n");
+            byte[] json = ("{" + String.join(", ", parts) + "}\n").getBytes(StandardCharsets.UTF_8);
+            DurableFiles.replace(folder.resolve("local.json"), out -> out.write(json));
         }
     }
 }

@@ -13,6 +13,8 @@
  */
 package org.pinion.cli.launcher;
 
+import java.nio.charset.StandardCharsets;
+import org.pinion.spi.datastore.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +86,8 @@ final class PeerFolder {
      */
     static PeerFolder prepare(Path home, Path dir, @Nullable Path template) throws IOException {
         PeerFolder folder = new PeerFolder(home, dir);
-        for (String name : List.of("etc", "data/log", "data/tmp")) {
+        DurableFiles.createDirectories(folder.base); // its parent also holds the datastore
+for (String name : List.of("etc", "data/log", "data/tmp")) {
             Files.createDirectories(folder.base.resolve(name));
         }
         Files.createDirectories(dir.resolve("deploy"));
@@ -182,6 +185,11 @@ final class PeerFolder {
         }
         Map<String, String> shipped = copyUnchanged(old);
         removeUnshipped(old, shipped);
+        try (Stream<Path> paths = Files.walk(base.resolve("etc"))) {
+            for (Path directory : paths.filter(Files::isDirectory).toList()) {
+                DurableFiles.sync(directory);
+            }
+        }
         write(record, stamp, shipped);
     }
 
@@ -196,6 +204,8 @@ final class PeerFolder {
                 Files.createDirectories(target.resolveSibling("."));
                 Path fresh = target.resolveSibling("." + target.getFileName() + ".new");
                 Files.write(fresh, Files.readAllBytes(file));
+                // a file that a power loss emptied would pass for one that the user changed, and never be replaced
+                DurableFiles.sync(fresh);
                 Files.move(fresh, target, StandardCopyOption.REPLACE_EXISTING);
             }
         }
@@ -218,9 +228,7 @@ final class PeerFolder {
         List<String> lines = new ArrayList<>();
         lines.add(STAMP_KEY + "=" + stamp);
         shipped.forEach((name, digest) -> lines.add(name + "=" + digest));
-        Path fresh = record.resolveSibling(record.getFileName() + ".new");
-        Files.write(fresh, lines);
-        Files.move(fresh, record, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replace(record, out -> out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     private static List<Path> files(Path root) throws IOException {

@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +26,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.DurableFiles;
 
 /** The node's own key, made once and kept in a file that only its owner can read. */
 final class NodeKey {
@@ -46,7 +46,8 @@ final class NodeKey {
                 return PrivateKey.unmarshal(Files.readAllBytes(file));
             }
             PrivateKey key = PrivateKey.generate(KeyType.ED25519);
-            Files.createDirectories(file.toAbsolutePath().getParent());
+            DurableFiles.createDirectories(
+                    file.toAbsolutePath().resolveSibling(".").normalize());
             write(file, key.marshal());
             return key;
         } catch (IOException e) {
@@ -71,6 +72,6 @@ final class NodeKey {
             }
             out.force(true);
         }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(fresh, file);
     }
 }
