@@ -68,7 +68,13 @@ public final class JsonOfflineState implements OfflineState {
 
     @Override
     public long importFrom(Datastore store, InputStream in) throws IOException {
+        return importFrom(store, in, () -> {});
+    }
+
+    @Override
+    public long importFrom(Datastore store, InputStream in, Runnable beforeReplacing) throws IOException {
         try (SpooledPins pins = JsonPinText.spool(in, false, ForkJoinPool.commonPool())) {
+            beforeReplacing.run();
             replace(store, pins);
             return pins.size();
         }
@@ -141,6 +147,8 @@ public final class JsonOfflineState implements OfflineState {
         byte[] start = {};
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         batch.deleteRange(Space.PINS, start, StoredPins.END).deleteRange(Space.INDEX, start, StoredPins.END);
+        // the tracker would unpin every CID that has a row and no pin
+        batch.deleteRange(Space.TRACKER, start, StoredPins.END);
         // all kinds, not only the one in use: another one would bring its old pins back when it is chosen again
         consensuses.forEach(consensus -> consensus.forget(batch));
         for (String prefix : new String[] {"state/", "consensus/"}) {

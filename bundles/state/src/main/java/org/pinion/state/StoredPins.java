@@ -39,6 +39,7 @@ import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.UnpinHolds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
  * META   "state/size"              number of pins, 8 bytes big endian
  *        "state/importing"         there only while an import replaces the pin set
  *        "state/indexes"           version of the indexes, 1 byte; another one: they are made again
+ *        "state/holds/"            see {@link UnpinHolds}
  * </pre>
  */
 final class StoredPins implements PinState, PinStateWriter, PinIndexes {
@@ -254,6 +256,9 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
         }
         removeRows(batch, before.pin, List.of());
         batch.delete(Space.PINS, key);
+        if (UnpinHolds.of(store, cid) != UnpinHolds.Hold.NONE) {
+            UnpinHolds.clear(batch, cid); // it belongs to an earlier removal
+        }
         staged.put(cid, Optional.empty());
         count(batch, -1);
     }

@@ -51,6 +51,26 @@ class JsonOfflineStateTest {
     private final JsonOfflineState state = new JsonOfflineState(ZoneOffset.UTC, List.of(OLD, NEW));
 
     @Test
+    void cleanupAndImportRemoveTheTrackersRowsButABadImportDoesNot() throws IOException {
+        MemoryStore stopped = new MemoryStore();
+        JsonOfflineState offline = new JsonOfflineState();
+        WriteBatch row = new WriteBatch().put(Space.TRACKER, new byte[] {'r', 1}, new byte[] {1});
+        List<Integer> rowsBefore = new ArrayList<>();
+        Runnable before = () -> rowsBefore.add(stopped.rows(Space.TRACKER).size());
+        stopped.write(row, Durability.SYNC);
+
+        assertThatThrownBy(() -> offline.importFrom(stopped, new ByteArrayInputStream(new byte[] {'?'}), before))
+                .isInstanceOf(ClusterException.class);
+        offline.importFrom(stopped, InputStream.nullInputStream(), before);
+
+        assertThat(rowsBefore).containsExactly(1);
+        assertThat(stopped.rows(Space.TRACKER)).isEmpty();
+        stopped.write(row, Durability.SYNC);
+        offline.clean(stopped);
+        assertThat(stopped.rows(Space.TRACKER)).isEmpty();
+    }
+
+    @Test
     void theReferencesExportComesBackByteForByte() throws Exception {
         String sample;
         try (InputStream in = JsonOfflineStateTest.class.getResourceAsStream("/state.export.sample.jsonl")) {

@@ -30,8 +30,18 @@ public interface OfflineState {
     long importFrom(Datastore store, InputStream in) throws IOException;
 
     /**
+     * As {@link #importFrom(Datastore, InputStream)}, with a step that runs while the old pin set is still there, if possible
+     * only after the input was found valid. If the step throws, nothing is imported.
+     */
+    default long importFrom(Datastore store, InputStream in, Runnable beforeReplacing) throws IOException {
+        beforeReplacing.run();
+        return importFrom(store, in);
+    }
+
+    /**
      * Removes the pin set and everything that consensus components keep: what each {@link OfflineConsensus} forgets, and
-     * the rows of {@code META} whose keys start with {@code consensus/}. An import does the same first.
+     * the rows of {@code META} whose keys start with {@code consensus/}. The pin tracker's rows go too, so that the next start
+     * leaves the IPFS node's pins alone. An import does the same first.
      */
     void clean(Datastore store);
 }

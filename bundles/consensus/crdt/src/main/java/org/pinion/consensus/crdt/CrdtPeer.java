@@ -199,6 +199,7 @@ final class CrdtPeer implements Walker.Target {
         if (newReplica == null) {
             return;
         }
+        deferUnpins(newReplica);
         adopt(newReplica);
         lookForMissing(newReplica);
         writes.flushIfDue();
@@ -283,8 +284,15 @@ final class CrdtPeer implements Walker.Target {
 
     @Override
     public void merge(Replica here, DagNode node, boolean announced) {
+        if (!here.unpins().isDeferring() && (!announced || !here.missing(node).isEmpty())) {
+            deferUnpins(here);
+        }
         changed(here.merge(node, announced).changes());
         merged.increment();
+    }
+
+    private void deferUnpins(Replica here) {
+        here.unpins().begin(new CatchUpUnpins.Means(lane, () -> here == replica, here::isComplete, this::changed));
     }
 
     @Override

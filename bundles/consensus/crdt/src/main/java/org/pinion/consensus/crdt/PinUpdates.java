@@ -25,6 +25,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.UnpinHolds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,8 @@ final class PinUpdates {
     enum Mode {
         /** Every change of the set, but for keys whose last operation is still in the log. */
         ALL,
+        /** As {@link #ALL}, but removals are deferred: a node that is still missing may restore the pin. */
+        CATCHING_UP,
         /** Only what differs: the operations of the log did it already. */
         DIFFERENT,
         /** Nothing: the node was made of the pins. */
@@ -113,10 +116,11 @@ final class PinUpdates {
         } catch (IllegalArgumentException e) {
             LOG.warn("left {} out of the pin set: {}", cid, e.getMessage());
             unpin(batch, key, changes);
+            UnpinHolds.keep(batch, cid); // nobody has unpinned it
             return;
         }
         Pin pin = of(cid, read);
-        if (mode == Mode.ALL || !pins.get(cid).equals(Optional.of(pin))) {
+        if (mode == Mode.ALL || mode == Mode.CATCHING_UP || !pins.get(cid).equals(Optional.of(pin))) {
             if (read.cid().equals(cid)) {
                 writer.put(batch, pin, value);
             } else {
@@ -148,6 +152,10 @@ final class PinUpdates {
         }
         Optional<Pin> old = pins.get(cid);
         writer.remove(batch, cid);
-        old.ifPresent(pin -> changes.add(new PinChange(pin, false)));
+        if (mode == Mode.CATCHING_UP) {
+            old.ifPresent(pin -> UnpinHolds.defer(batch, pin, codec));
+        } else {
+            old.ifPresent(pin -> changes.add(new PinChange(pin, false)));
+        }
     }
 }

@@ -64,6 +64,7 @@ final class Replica {
     private final Heads heads;
     private final OperationLog operations;
     private final PinUpdates updates;
+    private final CatchUpUnpins unpins;
     /** What the change that is being made is for. */
     private Purpose purpose = Purpose.RECORDS;
 
@@ -130,6 +131,11 @@ final class Replica {
         heads = Heads.load(store);
         operations = OperationLog.load(store);
         updates = new PinUpdates(storage, set, operations);
+        unpins = new CatchUpUnpins(storage);
+    }
+
+    CatchUpUnpins unpins() {
+        return unpins;
     }
 
     Heads heads() {
@@ -294,7 +300,7 @@ final class Replica {
         boolean isTaken = running != null && running.covers(node.hash());
         return isTaken || !justWanted.contains(node.hash()) && has(node.hash())
                 ? new Merged(List.of(), List.of())
-                : guarded(Mode.ALL, purpose(node), () -> mergeNew(node, announced));
+                : guarded(unpins.mergeMode(), purpose(node), () -> mergeNew(node, announced));
     }
 
     private static Purpose purpose(DagNode node) {
@@ -367,6 +373,11 @@ final class Replica {
         if (compacted.any()) {
             heads.cids().stream().map(Cid::multihash).filter(compacted::has).forEach(head -> heads.remove(batch, head));
         }
+    }
+
+    /** Whether every node that is linked to was merged. */
+    boolean isComplete() {
+        return intake == null && wanted(1, null, Set.of()).isEmpty();
     }
 
     /** Puts what was written so far on disk. */

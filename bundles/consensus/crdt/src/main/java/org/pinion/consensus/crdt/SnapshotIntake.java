@@ -246,7 +246,7 @@ final class SnapshotIntake {
                 return;
             }
             List<PinChange> these = new ArrayList<>();
-            replica.guarded(Mode.ALL, Purpose.RECORDS, () -> {
+            replica.guarded(replica.unpins().mergeMode(), Purpose.RECORDS, () -> {
                 Set<SetKey> keys = new LinkedHashSet<>(ended.keySet());
                 keys.addAll(added.keySet());
                 Map<SetKey, Optional<Winner>> winners = new LinkedHashMap<>();
