@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.consensus.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.config</artifactId>
       <scope>test</scope>
     </dependency>

@@ -13,13 +13,12 @@
  */
 package org.pinion.cli.service;
 
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.pinion.cli.launcher.CommandFailed;
@@ -106,15 +105,11 @@ final class CrdtCommand {
 
         @Override
         void run(OfflineDag dag, Datastore store) throws IOException {
-            if (file.isEmpty()) {
-                dag.draw(store, out());
-                return;
-            }
-            try (Writer out = Files.newBufferedWriter(Path.of(file), StandardCharsets.UTF_8)) {
-                dag.draw(store, out);
-            } catch (NoSuchFileException e) {
-                throw new CommandFailed("creating output file: open " + file + ": no such file or directory", e);
-            }
+            OutputFile.write(file, out(), bytes -> {
+                Writer text = new BufferedWriter(new OutputStreamWriter(bytes, StandardCharsets.UTF_8));
+                dag.draw(store, text);
+                text.flush();
+            });
         }
     }
 

@@ -14,15 +14,14 @@
 package org.pinion.cli.service;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
@@ -30,7 +29,11 @@ import org.pinion.cli.launcher.Prompt;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.OfflineState;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinText;
@@ -66,6 +69,31 @@ final class StateCommand {
         StoppedPeer.open(program.surroundings, ServiceCommand.NAME, program.folder(), consensus.flags(), doing, work);
     }
 
+    /** Work that replaces the pin set; it runs {@code saveOld} before its first change. */
+    @FunctionalInterface
+    private interface Replacement {
+        void run(OfflineState state, OpenDatastore store, Runnable saveOld) throws IOException;
+    }
+
+    private void replacePins(ConsensusFlag consensus, String doing, Replacement work) throws IOException {
+        open(consensus, doing, (files, store) -> {
+            OfflineState state = Providers.one(OfflineState.class, one -> true, "");
+            if (!files.components().containsKey("consensus.raft")) {
+                work.run(state, store, () -> {});
+                return;
+            }
+            OfflineRaft raft = new OfflineRaft(
+                    program.folder(),
+                    Providers.configFiles()
+                            .settings(program.folder(), program.surroundings.environment(), consensus.flags()));
+            work.run(
+                    state,
+                    store,
+                    () -> raft.savePins(store).ifPresent(saved -> say("the old pin set is kept in " + saved)));
+            raft.deleteLog();
+        });
+    }
+
     private boolean confirmed(boolean force, String question) {
         return force || new Prompt(program.surroundings.in(), program.surroundings.out()).yes(question);
     }
@@ -95,29 +123,28 @@ final class StateCommand {
         @Override
         public Integer call() throws IOException {
             parent.withStore(consensus, "exporting state", (state, store) -> {
-                if (file == null || file.isEmpty()) {
-                    state.exportTo(store, parent.program.surroundings.out());
-                    parent.program.surroundings.out().flush();
-                } else {
-                    toFile(state, store, Path.of(file));
+                AtomicLong exported = new AtomicLong();
+                OutputFile.write(
+                        file, parent.program.surroundings.out(), out -> exported.set(state.exportTo(store, out)));
+                long stored = countPins(store);
+                if (exported.get() < stored) {
+                    throw new CommandFailed("exporting state: " + (stored - exported.get()) + " of " + stored
+                            + " pins cannot be decoded and are missing from the output, which has all others;"
+                            + " export on another peer for a complete pin set");
                 }
                 parent.say("state successfully exported");
             });
             return 0;
         }
 
-        private static void toFile(OfflineState state, OpenDatastore store, Path target) throws IOException {
-            OutputStream file;
-            try {
-                file = Files.newOutputStream(target);
-            } catch (NoSuchFileException e) {
-                throw new CommandFailed("creating output file: open " + target + ": no such file or directory", e);
-            } catch (IOException e) {
-                throw new CommandFailed("creating output file: open " + target + ": " + e.getMessage(), e);
+        private static long countPins(Datastore store) {
+            long count = 0;
+            try (Cursor<Row> rows = store.scan(Space.PINS, new byte[0], null)) {
+                while (rows.next() != null) {
+                    count++;
+                }
             }
-            try (OutputStream out = new BufferedOutputStream(file, 1 << 16)) {
-                state.exportTo(store, out);
-            }
+            return count;
         }
     }
 
@@ -166,9 +193,9 @@ final class StateCommand {
             if (!parent.confirmed(force, "The pinset (state) of this peer will be replaced. Continue?")) {
                 return 0;
             }
-            parent.withStore(consensus, "importing state", (state, store) -> {
+            parent.replacePins(consensus, "importing state", (state, store, saveOld) -> {
                 try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
-                    state.importFrom(store, in);
+                    state.importFrom(store, in, saveOld);
                 }
                 parent.say("state successfully imported.  Make sure all peers have consistent states");
             });
@@ -219,7 +246,7 @@ final class StateCommand {
     @Command(
             name = "cleanup",
             header = "Removes the pinset and all consensus data",
-            description = "Configuration, identity and peerstore stay.")
+            description = "Configuration, identity, peerstore and the pins of the IPFS node stay.")
     static final class Cleanup implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -239,7 +266,8 @@ final class StateCommand {
             if (!parent.confirmed(force, question)) {
                 return 0;
             }
-            parent.withStore(consensus, "cleaning state", (state, store) -> {
+            parent.replacePins(consensus, "cleaning state", (state, store, saveOld) -> {
+                saveOld.run();
                 state.clean(store);
                 parent.say("data correctly cleaned up");
             });

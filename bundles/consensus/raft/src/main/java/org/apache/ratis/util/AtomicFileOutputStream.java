@@ -18,7 +18,7 @@ import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
+import org.pinion.spi.datastore.DurableFiles;
 
 /**
  * Writes a file beside the one that it replaces when it is complete and on disk. In the place of the engine's own class of this
@@ -95,7 +95,8 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         if (failed) {
             Files.deleteIfExists(tmpFile.toPath());
         } else {
-            Files.move(tmpFile.toPath(), outFile.toPath(), StandardCopyOption.REPLACE_EXISTING);
+            // a vote counts only if the rename survives a power loss
+            DurableFiles.rename(tmpFile.toPath(), outFile.toPath());
         }
     }
 

@@ -17,16 +17,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.common.RaftBackups;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.slf4j.Logger;
@@ -40,12 +42,10 @@ import org.slf4j.LoggerFactory;
 final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final String NAME_ROW = "folder";
-    private static final String FOUNDERS_FILE = "founders";
-    private static final String PINS_FILE = "pins";
-    private static final String REFERENCE_FILE = "raft.db";
+    private static final Pattern NAME = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final Path folder;
-    private final int backups;
+    private final RaftBackups backups;
 
     /**
      * What to start with.
@@ -57,7 +57,7 @@ final class DataFolder {
 
     DataFolder(Path folder, int backups) {
         this.folder = folder.toAbsolutePath();
-        this.backups = backups;
+        this.backups = new RaftBackups(folder, backups);
     }
 
     /** Where the log is. */
@@ -69,9 +69,10 @@ final class DataFolder {
     Start open(Storage storage, List<PeerId> founders, PinFile.Listener listener) throws IOException {
         Start known = known(storage);
         if (known != null) {
+            LogRecovery.run(folder, storage);
             return known;
         }
-        if (Files.exists(folder.resolve(REFERENCE_FILE))) {
+        if (backups.isOfReference()) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
                     folder
@@ -79,28 +80,62 @@ final class DataFolder {
                             + " and our \"state import\", after moving the folder away, or join others with"
                             + " --bootstrap");
         }
-        Path restored = folder.resolve(PINS_FILE);
+        Path restored = backups.restoredPins();
         if (Files.exists(restored)) {
-            PinFile.apply(storage, restored, TermIndex.valueOf(0, 0), listener);
-            LOG.info("{} pins of {} are the beginning", storage.pins().size(), restored);
+            PinFile.check(restored, storage.codec());
+            savePins(storage);
+            PinFile.apply(storage, restored, TermIndex.valueOf(0, 0), Removals.keepingContent(storage), listener);
+            LOG.info("restored {} pins from {}", storage.pins().size(), restored);
             Files.delete(restored);
+        } else if (storage.pins().size() == 0 && LogRecovery.hasLog(folder)) {
+            throw new IOException(
+                    "there is a log, but the datastore is empty; if its disk is not mounted, mount it and restart;"
+                            + " to start with an empty pin set, run \"state cleanup\"");
+        }
+        if (LogRecovery.hasLog(folder)) {
+            LOG.warn("the log in {} does not belong to this datastore and was moved to {}", folder, backups.setAside());
         } else {
-            delete(folder);
+            backups.deleteLog();
         }
         return begin(storage, founders);
     }
 
-    /** Null unless there is a log that belongs to these pins. */
+    /**
+     * Null unless there is a log that belongs to these pins.
+     *
+     * @throws IOException if the log was begun with another datastore
+     */
     private @Nullable Start known(Storage storage) throws IOException {
         byte[] name = storage.row(NAME_ROW);
-        Path file = folder.resolve(FOUNDERS_FILE);
-        if (name == null || !Files.exists(file)) {
+        if (name == null) {
             return null;
         }
-        List<String> lines = Files.readAllLines(file);
-        return !lines.isEmpty() && lines.get(0).equals(new String(name, StandardCharsets.US_ASCII))
-                ? new Start(false, lines.stream().skip(1).map(PeerId::parse).toList())
-                : null;
+        Path file = folder.resolve(RaftBackups.FOUNDERS_FILE);
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+        String first = lines.isEmpty() ? "" : lines.get(0);
+        boolean hasLog = LogRecovery.hasLog(folder);
+        if (first.equals(new String(name, StandardCharsets.US_ASCII))) {
+            List<PeerId> founders = parse(lines.subList(1, lines.size()));
+            if (founders != null) {
+                return new Start(false, founders);
+            }
+        } else if (hasLog && NAME.matcher(first).matches()) {
+            throw new IOException(file + " names another datastore than this peer's; put the matching folder back");
+        }
+        if (!hasLog) {
+            return null;
+        }
+        // the founders count only until the log has its first entry, which lists the members
+        LOG.warn("{} is missing or damaged; the members are taken from the log", file);
+        return new Start(false, List.of());
+    }
+
+    private static @Nullable List<PeerId> parse(List<String> ids) {
+        try {
+            return ids.stream().map(PeerId::parse).toList();
+        } catch (IllegalArgumentException damaged) {
+            return null;
+        }
     }
 
     /** The last members that were agreed on, while no engine runs; empty if there is no log, or none that can be read. */
@@ -121,13 +156,14 @@ final class DataFolder {
 
     private Start begin(Storage storage, List<PeerId> founders) throws IOException {
         String name = UUID.randomUUID().toString();
-        Files.createDirectories(folder);
-        Files.write(
-                folder.resolve(FOUNDERS_FILE),
-                Stream.concat(Stream.of(name), founders.stream().map(PeerId::toString))
-                        .toList());
+        DurableFiles.createDirectories(folder);
+        String lines =
+                founders.stream().map(founder -> founder + "\n").collect(Collectors.joining("", name + "\n", ""));
+        DurableFiles.replace(
+                folder.resolve(RaftBackups.FOUNDERS_FILE), out -> out.write(lines.getBytes(StandardCharsets.US_ASCII)));
         WriteBatch batch = new WriteBatch(Purpose.RECORDS);
         Storage.forget(batch);
+        Storage.installed(batch, 0);
         Storage.row(batch, NAME_ROW, name.getBytes(StandardCharsets.US_ASCII));
         storage.store().write(batch, Durability.SYNC);
         return new Start(true, founders);
@@ -135,44 +171,18 @@ final class DataFolder {
 
     /** Turns the folder into a numbered backup, if there are pins. The pins in the datastore stay. */
     void clean(Storage storage) throws IOException {
-        boolean ofReference = Files.exists(folder.resolve(REFERENCE_FILE));
-        if (storage.pins().size() > 0 || ofReference) {
-            rotate();
-            Path newest = old(0);
-            if (ofReference) {
-                Files.move(folder, newest);
-            } else {
-                PinFile.write(storage, newest.resolve(PINS_FILE));
-            }
-            LOG.info("the old pin set is kept in {}", newest);
+        if (backups.isOfReference() || Files.exists(backups.restoredPins())) {
+            LOG.info("the old data folder is kept in {}", backups.saveFolder());
         }
+        savePins(storage);
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         Storage.forget(batch);
         storage.store().write(batch, Durability.SYNC);
-        delete(folder);
+        backups.deleteLog();
     }
 
-    private void rotate() throws IOException {
-        delete(old(backups - 1));
-        for (int i = backups - 2; i >= 0; i--) {
-            if (Files.exists(old(i))) {
-                Files.move(old(i), old(i + 1));
-            }
-        }
-    }
-
-    private Path old(int number) {
-        return folder.resolveSibling(folder.getFileName() + ".old." + number);
-    }
-
-    private static void delete(Path old) throws IOException {
-        if (!Files.exists(old)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(old)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+    private void savePins(Storage storage) throws IOException {
+        backups.savePins(storage.store(), storage.codec())
+                .ifPresent(saved -> LOG.info("the old pin set is kept in {}", saved));
     }
 }

@@ -133,9 +133,19 @@ final class Engine implements AutoCloseable {
         }
     }
 
+    /** The directory of the log's segments in a data folder. */
+    static Path logDirectory(Path folder) {
+        return folder.resolve(GROUP.getUuid().toString()).resolve("current");
+    }
+
+    /** The file in which the engine records the members. */
+    static Path membersFile(Path folder) {
+        return logDirectory(folder).resolve("raft-meta.conf");
+    }
+
     /** The members that an engine which does not run noted last in its folder. */
     static List<PeerId> membersIn(Path folder) throws IOException {
-        Path noted = folder.resolve(GROUP.getUuid().toString()).resolve("current/raft-meta.conf");
+        Path noted = membersFile(folder);
         return LogEntryProto.parseFrom(Files.readAllBytes(noted)).getConfigurationEntry().getPeersList().stream()
                 .map(member -> PeerId.parse(member.getId().toStringUtf8()))
                 .toList();

@@ -92,6 +92,7 @@ final class EngineSettings {
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgePreservationLogNum(properties, settings.trailingLogs());
+        Log.setForceSyncNum(properties, TornTail.MAX_UNSYNCED_ENTRIES);
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
         Log.Appender.setBufferByteLimit(properties, valueOf(String.valueOf(MAX_MESSAGE_BYTES)));
         Log.Appender.setBufferElementLimit(properties, settings.maxAppendEntries());

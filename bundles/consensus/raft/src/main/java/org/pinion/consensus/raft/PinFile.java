@@ -16,9 +16,10 @@ package org.pinion.consensus.raft;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -31,22 +32,20 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.common.PinsetFile;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinCodec;
 
 /**
  * The pin set on its way to a peer that lacks entries the log does not have any more: sorted by CID, written and read as a
- * stream.
- *
- * <pre>
- * | "pinion raft 1\n" | u32 n | n bytes of a pin as protobuf | ... | u32 0 |
- * </pre>
+ * stream. {@link PinsetFile} has the format.
  */
 final class PinFile {
-    private static final String HEAD = "pinion raft 1\n";
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int MAX_BATCH = 2000;
 
@@ -62,19 +61,44 @@ final class PinFile {
     static FileInfo write(Storage storage, Path file) throws IOException {
         MessageDigest md5 = MD5FileUtil.newMD5();
         Files.createDirectories(file.getParent());
-        try (OutputStream raw = Files.newOutputStream(file);
-                DataOutputStream out =
-                        new DataOutputStream(new BufferedOutputStream(new DigestOutputStream(raw, md5), BUFFER_BYTES));
-                Cursor<Pin> pins = storage.pins().list(null)) {
-            out.writeBytes(HEAD);
-            for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
-                byte[] bytes = storage.codec().encode(pin);
-                out.writeInt(bytes.length);
-                out.write(bytes);
-            }
-            out.writeInt(0);
+        try (OutputStream out =
+                new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), md5), BUFFER_BYTES)) {
+            PinsetFile.write(storage.store(), storage.codec(), out);
         }
         return new FileInfo(file.toAbsolutePath(), MD5Hash.newInstance(md5.digest()));
+    }
+
+    /**
+     * Reads a file to its end. A zeroed page would otherwise pass for the end marker, and every pin after it would be removed.
+     *
+     * @throws IOException if the file is incomplete or damaged
+     */
+    static void check(Path file, PinCodec codec) throws IOException {
+        try (DataInputStream in = open(file)) {
+            Cid before = null;
+            for (byte[] bytes = read(in); bytes != null; bytes = read(in)) {
+                Cid cid = codec.decode(bytes).cid();
+                if (before != null && before.compareTo(cid) >= 0) {
+                    throw new IOException(file + " is damaged: " + cid + " is out of order");
+                }
+                before = cid;
+            }
+            if (in.read() >= 0) {
+                throw new IOException(file + " is damaged: it has data after its end marker");
+            }
+        } catch (EOFException | IllegalArgumentException e) {
+            // without a cause, since the innermost message is the one that the operator sees
+            throw new IOException(file + " is incomplete or damaged: " + e);
+        }
+    }
+
+    private static DataInputStream open(Path file) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+        if (!new String(in.readNBytes(PinsetFile.HEAD.length()), StandardCharsets.US_ASCII).equals(PinsetFile.HEAD)) {
+            in.close();
+            throw new IOException(file + " is no pin set that this version knows");
+        }
+        return in;
     }
 
     /**
@@ -83,14 +107,11 @@ final class PinFile {
      *
      * @param last which entry the file stands for
      */
-    static void apply(Storage storage, Path file, TermIndex last, Listener listener) throws IOException {
-        Batches batches = new Batches(storage, listener);
-        try (DataInputStream in =
-                        new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+    static void apply(Storage storage, Path file, TermIndex last, Removals removals, Listener listener)
+            throws IOException {
+        Batches batches = new Batches(storage, removals, listener);
+        try (DataInputStream in = open(file);
                 Cursor<Pin> here = storage.pins().list(null)) {
-            if (!new String(in.readNBytes(HEAD.length()), java.nio.charset.StandardCharsets.US_ASCII).equals(HEAD)) {
-                throw new IOException(file + " is no pin set that this version knows");
-            }
             Pin old = here.next();
             for (byte[] bytes = read(in); bytes != null; bytes = read(in)) {
                 Pin pin = storage.codec().decode(bytes);
@@ -125,34 +146,38 @@ final class PinFile {
     /** Changes, some at a time. */
     private static final class Batches {
         private final Storage storage;
+        private final Removals removals;
         private final Listener listener;
+        private int staged;
         private WriteBatch batch = new WriteBatch(Purpose.RECORDS);
         private List<PinChange> changes = new ArrayList<>();
 
-        Batches(Storage storage, Listener listener) {
+        Batches(Storage storage, Removals removals, Listener listener) {
+            this.removals = removals;
             this.storage = storage;
             this.listener = listener;
         }
 
         void put(Pin pin, byte[] bytes) {
             storage.writer().put(batch, pin, bytes);
-            added(new PinChange(pin, true));
+            changes.add(new PinChange(pin, true));
+            added();
         }
 
         void remove(Pin pin) {
-            storage.writer().remove(batch, pin.cid());
-            added(new PinChange(pin, false));
+            removals.stage(batch, pin, changes);
+            added();
         }
 
-        private void added(PinChange change) {
-            changes.add(change);
-            if (changes.size() == MAX_BATCH) {
+        private void added() {
+            if (++staged % MAX_BATCH == 0) {
                 write(Durability.LATER);
             }
         }
 
         void end(TermIndex last) {
             Storage.applied(batch, last);
+            Storage.installed(batch, last.getIndex());
             write(Durability.SYNC);
         }
 

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -44,9 +44,9 @@ import org.pinion.consensus.common.PinChange;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +64,10 @@ final class PinMachine extends BaseStateMachine {
     private final Observer observer;
     private final AppliedIndex applied = new AppliedIndex();
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final CatchUpGate gate;
     private @Nullable Path folder;
+    private volatile @Nullable Path incoming;
+    private volatile @Nullable LogDirectorySync logDirectory;
     private volatile @Nullable TermIndex snapshot;
     private @Nullable PinsOnDemand onDemand;
     /** An entry was not written, as the engine ends: it and all after it are left to the next start. */
@@ -94,6 +97,12 @@ final class PinMachine extends BaseStateMachine {
         this.storage = storage;
         this.keepsPins = keepsPins;
         this.observer = observer;
+        gate = new CatchUpGate(storage);
+    }
+
+    /** See {@link CatchUpGate#release}. Any thread. */
+    boolean releaseUnpins() {
+        return gate.release(observer);
     }
 
     /** Completes when that entry is in the pin set of this peer. Any thread. */
@@ -105,11 +114,33 @@ final class PinMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raft) throws IOException {
         super.initialize(server, group, raft);
         folder = raft.getStorageDir().getStateMachineDir().toPath();
+        incoming = raft.getStorageDir().getTmpDir().toPath();
+        logDirectory = new LogDirectorySync(raft.getStorageDir().getCurrentDir().toPath());
+        Path root = raft.getStorageDir().getRoot().toPath();
+        DurableFiles.sync(root);
+        DurableFiles.syncParent(root);
         getLifeCycle().startAndTransition(this::load, IOException.class);
     }
 
+    /** The engine waits for this before it counts entries as durable. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        try {
+            Objects.requireNonNull(logDirectory, "not initialized").syncIfChanged();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** A snapshot of the leader is complete. The engine is about to delete the log that it replaces, and does not fsync it. */
     @Override
     public void pause() {
+        try {
+            DurableFiles.syncTree(Objects.requireNonNull(incoming, "not initialized"));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the leader's snapshot cannot be fsynced", e);
+        }
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -133,7 +164,7 @@ final class PinMachine extends BaseStateMachine {
         for (Path file : files()) {
             TermIndex sent = PinsOnDemand.termIndex(file);
             if (sent != null && (last == null || sent.getIndex() > last.getIndex())) {
-                PinFile.apply(storage, file, sent, observer);
+                install(file, sent, last == null || last.getTerm() == 0);
                 LOG.info(
                         "took over the pin set of the leader as of entry {}: {} pins",
                         sent,
@@ -145,6 +176,17 @@ final class PinMachine extends BaseStateMachine {
         snapshot = last;
         setLastAppliedTermIndex(last == null ? TermIndex.INITIAL_VALUE : last);
         applied.advance(getLastAppliedTermIndex().getIndex());
+    }
+
+    /** {@code foreign}: the present pins did not come from this cluster's log, so that nobody has unpinned those that go. */
+    private void install(Path file, TermIndex sent, boolean foreign) throws IOException {
+        PinFile.check(file, storage.codec());
+        Removals removals = gate.enter();
+        try {
+            PinFile.apply(storage, file, sent, foreign ? Removals.keepingContent(storage) : removals, observer);
+        } finally {
+            gate.leave();
+        }
     }
 
     private List<Path> files() throws IOException {
@@ -164,10 +206,15 @@ final class PinMachine extends BaseStateMachine {
         List<Change> changes =
                 Change.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
         startFromNothing(last);
-        for (int from = 0; from < changes.size(); ) {
-            int to = distinct(changes, from);
-            apply(changes.subList(from, to), last, to == changes.size());
-            from = to;
+        Removals removals = gate.enter();
+        try {
+            for (int from = 0; from < changes.size(); ) {
+                int to = distinct(changes, from);
+                apply(changes.subList(from, to), last, to == changes.size(), removals);
+                from = to;
+            }
+        } finally {
+            gate.leave();
         }
         reached(last);
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -191,15 +238,12 @@ final class PinMachine extends BaseStateMachine {
     /** Who gets the log from its first entry has to begin with an empty pin set. */
     private void startFromNothing(TermIndex first) {
         if (first.getIndex() == 0 && storage.pins().size() > 0) {
-            List<PinChange> gone = new ArrayList<>();
-            try (Cursor<Pin> pins = storage.pins().list(null)) {
-                for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
-                    gone.add(new PinChange(pin, false));
-                }
+            gate.enter();
+            try {
+                Removals.keepingContent(storage).removeAll(this::write);
+            } finally {
+                gate.leave();
             }
-            WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-            storage.writer().clear(batch);
-            write(batch, gone);
         }
     }
 
@@ -213,7 +257,7 @@ final class PinMachine extends BaseStateMachine {
         return to;
     }
 
-    private void apply(List<Change> changes, TermIndex entry, boolean ends) {
+    private void apply(List<Change> changes, TermIndex entry, boolean ends, Removals removals) {
         step(entry);
         boolean room = changes.stream().allMatch(change -> change.value() == null);
         WriteBatch batch = new WriteBatch(room ? Purpose.MAKING_ROOM : Purpose.RECORDS);
@@ -225,9 +269,11 @@ final class PinMachine extends BaseStateMachine {
                 storage.writer().put(batch, pin, value);
                 done.add(new PinChange(pin, true));
             } else {
-                Optional<Pin> old = storage.pins().get(change.cid());
-                storage.writer().remove(batch, change.cid());
-                old.ifPresent(pin -> done.add(new PinChange(pin, false)));
+                storage.pins()
+                        .get(change.cid())
+                        .ifPresentOrElse(
+                                old -> removals.stage(batch, old, done),
+                                () -> storage.writer().remove(batch, change.cid()));
             }
         }
         if (ends) {
@@ -312,7 +358,7 @@ final class PinMachine extends BaseStateMachine {
         if (known == null || !known.getTermIndex().equals(last)) {
             known = new PinsOnDemand(last, () -> {
                 try {
-                    Path here = java.util.Objects.requireNonNull(folder, "not initialized");
+                    Path here = Objects.requireNonNull(folder, "not initialized");
                     FileInfo file = PinFile.write(storage, PinsOnDemand.file(here, last));
                     LOG.info(
                             "{} pins, {} bytes, go to a peer that lacks entries",

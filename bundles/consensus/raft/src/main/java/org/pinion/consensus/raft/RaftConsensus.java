@@ -55,8 +55,6 @@ import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Problem;
@@ -362,15 +360,17 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         }
     }
 
-    /** Content stays pinned until somebody decides otherwise, as no listener hears of it. */
+    /** The content of a removed peer stays pinned on its IPFS node. */
     private void forget(Storage used) {
         try {
             new DataFolder(folder, settings.backupsRotate()).clean(used);
-            WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-            used.writer().clear(batch);
-            used.store().write(batch, Durability.SYNC);
-            used.writer().written();
+            Removals.keepingContent(used).removeAll((batch, changes) -> {
+                used.store().write(batch, Durability.LATER);
+                used.writer().written();
+            });
+            used.store().sync();
         } catch (IOException | RuntimeException e) {
+            used.writer().discarded();
             LOG.error("the data of this removed peer are not cleaned, remove {}: {}", folder, e.toString());
         }
     }

@@ -51,12 +51,16 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
 
     private static final Duration MOST_TO_END = Duration.ofSeconds(8);
 
+    private static final Duration RELEASE_PAUSE = Duration.ofMillis(2);
+    private static final Duration RELEASE_RETRY = Duration.ofSeconds(5);
+
     private final PeerId self;
     private final Transport transport;
     private final Lane lane;
     private final Answers answers;
     private final ChangeFeed feed;
     private final HostRpc rpc;
+    private final PinMachine machine;
     private final Engine engine;
     private final Redirects redirects;
     private final Writes writes;
@@ -92,9 +96,8 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
             DataFolder.Start start = join ? folder.join(storage) : folder.open(storage, List.copyOf(founders), this);
-            TornTail.cut(folder.path());
             rpc = new HostRpc(transport, settings.networkTimeout(), executors::nanoTime);
-            PinMachine machine = new PinMachine(storage, !start.founders().isEmpty(), this);
+            machine = new PinMachine(storage, !start.founders().isEmpty(), this);
             engine = Engine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
             lane.close();
@@ -109,6 +112,18 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
         transport.serve(this::answer);
         readiness.look();
         started = true;
+        readiness.ready().thenRun(() -> lane.executeAlways(this::releaseUnpins));
+    }
+
+    private void releaseUnpins() {
+        try {
+            if (machine.releaseUnpins()) {
+                lane.schedule(RELEASE_PAUSE, this::releaseUnpins);
+            }
+        } catch (ClusterException e) {
+            LOG.debug("the unpins that were deferred during the catch-up have to wait: {}", e.getMessage());
+            lane.schedule(RELEASE_RETRY, this::releaseUnpins);
+        }
     }
 
     private CompletionStage<byte[]> answer(PeerId asking, Question question, byte[] content) throws IOException {

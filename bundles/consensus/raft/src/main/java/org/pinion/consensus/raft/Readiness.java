@@ -58,7 +58,11 @@ final class Readiness {
             return;
         }
         members.ask(leader)
-                .thenCompose(view -> engine.applied(view.committed()))
+                // a new leader knows the commit index only after it has committed an entry of its own term
+                .thenCompose(view -> view.leader().isEmpty()
+                        ? CompletableFuture.<Void>failedFuture(
+                                new ClusterException(ErrorCode.UNAVAILABLE, "the leader is not ready yet"))
+                        : engine.applied(view.committed()))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         ready.complete(null);

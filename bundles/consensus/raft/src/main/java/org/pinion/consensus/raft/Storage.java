@@ -36,6 +36,8 @@ import org.pinion.spi.state.PinStateWriter;
 record Storage(Datastore store, PinState pins, PinStateWriter writer, PinCodec codec) {
     private static final byte[] APPLIED = key("applied");
 
+    private static final String INSTALLED_ROW = "installed";
+
     private static byte[] key(String name) {
         return ("consensus/raft/" + name).getBytes(StandardCharsets.US_ASCII);
     }
@@ -60,6 +62,17 @@ record Storage(Datastore store, PinState pins, PinStateWriter writer, PinCodec c
                         .putLong(last.getTerm())
                         .putLong(last.getIndex())
                         .array());
+    }
+
+    /** Stages the index of a snapshot that replaces the pin set: the log need not hold the entries up to it. */
+    static void installed(WriteBatch batch, long index) {
+        row(batch, INSTALLED_ROW, ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+    }
+
+    /** The index of the last installed snapshot; 0 = there was none, -1 = unknown, as an earlier release began the log. */
+    long installed() {
+        byte[] row = row(INSTALLED_ROW);
+        return row == null ? -1 : ByteBuffer.wrap(row).getLong();
     }
 
     /** A small row of ours; null = it is not there. */

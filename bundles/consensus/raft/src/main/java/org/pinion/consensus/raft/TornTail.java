@@ -13,90 +13,136 @@
  */
 package org.pinion.consensus.raft;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
-import org.pinion.ipld.multiformats.Varint;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /**
- * A power cut can leave the beginning of an entry at the end of the log. It was not synced, so nobody was told that it is there.
- * The engine takes it for a broken disk, as its files are longer than what is in them, so it is cut off before. Anything else
- * that is wrong stays for the engine to complain of.
+ * Tells a write that a power loss interrupted from other damage in a log segment. Ratis appends into preallocated zeros, and a
+ * disk may persist the sectors of an unsynced write in any order. An interrupted write therefore leaves an entry that is cut short
+ * or has a zeroed sector, perhaps followed by intact entries of the same write. Pure.
+ *
+ * <pre>
+ * | "RaftLog1" | varint n | n bytes | CRC-32C of varint and bytes, u32 | ... | zeros |
+ * </pre>
  */
 final class TornTail {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
-    private static final int HEAD_BYTES = 8;
+
+    /** The most entries that Ratis writes between two fsyncs. */
+    static final int MAX_UNSYNCED_ENTRIES = 128;
+
+    private static final byte[] HEAD = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = 4;
+    private static final int SECTOR_BYTES = 512;
+
+    /** Every entry starts with its term, which is field 1 of the protobuf message. */
+    private static final byte TERM_TAG = 0x08;
 
     private TornTail() {}
 
+    /** What follows the intact entries at the start of a segment. */
+    enum Tail {
+        /** Nothing but zeros. */
+        CLEAN,
+        /** What an interrupted write can leave. */
+        TORN,
+        /** Anything else. */
+        DAMAGED
+    }
+
     /**
-     * Looks at the file that was being written, wherever it is below {@code folder}.
+     * The state of a segment.
      *
-     * <pre>
-     * | head | varint n | n bytes | checksum u32 | ... | zeros |
-     * </pre>
+     * @param entries how many intact entries it starts with
+     * @param end the offset after them
+     * @param tail what is found there
      */
-    static void cut(Path folder) throws IOException {
-        for (Path group : list(folder, "*-*")) {
-            for (Path file : list(group.resolve("current"), "log_inprogress_*")) {
-                byte[] bytes = Files.readAllBytes(file);
-                int torn = find(bytes);
-                if (torn >= 0) {
-                    LOG.warn("cut an entry off {} at {} that was not written to its end", file, torn);
-                    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                        channel.truncate(torn);
-                        channel.force(true);
-                    }
-                }
-            }
+    record Scan(int entries, int end, Tail tail) {}
+
+    static Scan scan(byte[] bytes) {
+        int used = bytes.length;
+        while (used > 0 && bytes[used - 1] == 0) {
+            used--;
         }
+        int head = Math.min(used, HEAD.length);
+        if (!Arrays.equals(bytes, 0, head, HEAD, 0, head)) {
+            return new Scan(0, 0, Tail.DAMAGED);
+        }
+        int entries = 0;
+        int at = head;
+        while (at < used) {
+            int end = intactEnd(bytes, at);
+            if (end < 0) {
+                return new Scan(entries, at, isTorn(bytes, at, used) ? Tail.TORN : Tail.DAMAGED);
+            }
+            at = end;
+            entries++;
+        }
+        return new Scan(entries, at, Tail.CLEAN);
     }
 
-    private static Iterable<Path> list(Path folder, String names) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
+    private static boolean isTorn(byte[] bytes, int begin, int used) {
+        int firstIntact = -1;
+        int intact = 0;
+        for (int at = begin + 1; at < used; ) {
+            int end = intactEnd(bytes, at);
+            if (end >= 0 && intact++ == 0) {
+                firstIntact = at;
+            }
+            at = end < 0 ? at + 1 : end;
         }
-        List<Path> found = new ArrayList<>();
-        try (DirectoryStream<Path> paths = Files.newDirectoryStream(folder, names)) {
-            paths.forEach(found::add);
+        long end = claimedEnd(bytes, begin);
+        if (intact == 0) {
+            return end > bytes.length || used <= end - CHECKSUM_BYTES || hasZeroedSector(bytes, begin, end);
         }
-        return found;
+        return intact < MAX_UNSYNCED_ENTRIES && hasZeroedSector(bytes, begin, Math.min(end, firstIntact));
     }
 
-    /** Where an entry begins that has no end; -1 = nowhere. */
-    static int find(byte[] bytes) {
-        int last = bytes.length;
-        while (last > 0 && bytes[last - 1] == 0) {
-            last--;
+    /** The first sector counts from {@code begin} on, since it also holds what was written before. */
+    private static boolean hasZeroedSector(byte[] bytes, int begin, long end) {
+        for (int from = begin; from < end; ) {
+            int to = Math.min(bytes.length, (from / SECTOR_BYTES + 1) * SECTOR_BYTES);
+            while (from < to && bytes[from] == 0) {
+                from++;
+            }
+            if (from == to) {
+                return true;
+            }
+            from = to;
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        in.position(Math.min(HEAD_BYTES, bytes.length));
-        while (in.position() < last) {
-            int begin = in.position();
-            long length;
-            try {
-                length = Varint.read(in);
-            } catch (IllegalArgumentException broken) {
-                return -1;
-            }
-            long end = in.position() + length + CHECKSUM_BYTES;
-            if (length < 0 || end > bytes.length) {
-                return -1;
-            }
-            if (last <= end - CHECKSUM_BYTES) {
-                return begin;
-            }
-            in.position((int) end);
+        return false;
+    }
+
+    /** The offset after the entry at {@code begin} if its checksum is right, else -1. */
+    private static int intactEnd(byte[] bytes, int begin) {
+        int content = contentStart(bytes, begin);
+        long end = claimedEnd(bytes, begin);
+        if (end > bytes.length || content >= end - CHECKSUM_BYTES || bytes[content] != TERM_TAG) {
+            return -1;
         }
-        return -1;
+        int checked = (int) end - CHECKSUM_BYTES;
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes, begin, checked - begin);
+        return (int) checksum.getValue() == ByteBuffer.wrap(bytes).getInt(checked) ? (int) end : -1;
+    }
+
+    /** The offset after the entry at {@code begin} according to its length, which may be damaged. */
+    private static long claimedEnd(byte[] bytes, int begin) {
+        int content = contentStart(bytes, begin);
+        long length = 0;
+        for (int at = Math.min(content, bytes.length) - 1; at >= begin; at--) {
+            length = length << 7 | (bytes[at] & 0x7f);
+        }
+        return content + length + CHECKSUM_BYTES;
+    }
+
+    /** The offset after the varint at {@code begin}, which has five bytes at most. */
+    private static int contentStart(byte[] bytes, int begin) {
+        int at = begin;
+        while (at < bytes.length && at < begin + 4 && bytes[at] < 0) {
+            at++;
+        }
+        return at + 1;
     }
 }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.state.UnpinHolds;
 
 /** Peers whose folders are old, lost or damaged. */
 class RaftFolderTest {
@@ -65,6 +66,16 @@ class RaftFolderTest {
 
         awaitPins(joined, 8);
         assertThat(joined.pins().contains(cid(8))).isFalse();
+        assertThat(UnpinHolds.of(joined.store(), cid(8))).isEqualTo(UnpinHolds.Hold.KEPT);
+
+        // a later unpin by a user counts
+        pin(first, 8);
+        TestCluster.join(joined.consensus().logUnpin(TestPins.pinOf(8)).toCompletableFuture());
+        Await.until(
+                "the hold ends",
+                PATIENCE,
+                () -> UnpinHolds.of(joined.store(), cid(8)) == UnpinHolds.Hold.NONE ? "" : "it is still there",
+                () -> "");
         assertThat(Files.size(folder.resolve("late/raft.old.0/pins"))).isPositive();
     }
 
@@ -133,15 +144,12 @@ class RaftFolderTest {
         Path file = inProgress("a");
         byte[] log = Files.readAllBytes(file);
         peer.close();
-        int end = log.length;
-        while (log[end - 1] == 0) {
-            end--;
-        }
+        int end = TornTail.scan(log).end();
         byte[] begun = {(byte) 0x90, 1, 'b', 'e', 'g', 'u', 'n'};
         byte[] torn = Arrays.copyOf(log, Math.max(log.length, end + 1000));
         System.arraycopy(begun, 0, torn, end, begun.length);
-        assertThat(TornTail.find(log)).isEqualTo(-1);
-        assertThat(TornTail.find(torn)).isEqualTo(end);
+        assertThat(TornTail.scan(log).tail()).isEqualTo(TornTail.Tail.CLEAN);
+        assertThat(TornTail.scan(torn).tail()).isEqualTo(TornTail.Tail.TORN);
         Files.write(inProgress("a"), torn);
 
         TestPeer again = cluster.start("a");

@@ -39,6 +39,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.WriteBatch;
@@ -178,6 +179,10 @@ final class TestPeer implements AutoCloseable {
 
     RaftConsensus consensus() {
         return consensus;
+    }
+
+    Datastore store() {
+        return store;
     }
 
     PinState pins() {

@@ -1,0 +1,75 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.service;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.Providers;
+import org.pinion.consensus.common.RaftBackups;
+import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.state.PinCodec;
+
+/** What {@code state cleanup} and {@code state import} do with the data folder of a stopped Raft peer. */
+final class OfflineRaft {
+
+    private final RaftBackups backups;
+
+    /** Finds the data folder in the peer's settings. */
+    OfflineRaft(Path peerFolder, List<Setting> settings) throws IOException {
+        String folder = value(settings, "data_folder");
+        backups = new RaftBackups(
+                folder.isEmpty() ? peerFolder.resolve("raft") : Path.of(folder),
+                Integer.parseInt(value(settings, "backups_rotate")));
+    }
+
+    private static String value(List<Setting> settings, String key) throws IOException {
+        for (Setting setting : settings) {
+            if (setting.key().equals("consensus.raft." + key)) {
+                try (JsonParser json = new JsonFactory().createParser(setting.value())) {
+                    json.nextToken();
+                    return json.getValueAsString("");
+                }
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Saves the pins as {@code raft.old.0}, unless there are none.
+     *
+     * @throws CommandFailed if that fails
+     */
+    Optional<Path> savePins(Datastore store) {
+        try {
+            if (Files.exists(backups.restoredPins())) {
+                backups.saveFolder(); // left in place, this backup would replace the pin set at the next start
+            }
+            return backups.savePins(store, Providers.one(PinCodec.class, one -> true, ""));
+        } catch (IOException e) {
+            throw new CommandFailed("saving the old pin set: " + e + "; the pin set is unchanged", e);
+        }
+    }
+
+    /** Deletes the log, which no longer belongs to the pin set. The files of a Go peer stay. */
+    void deleteLog() throws IOException {
+        backups.deleteLog();
+    }
+}
