@@ -24,8 +24,10 @@ import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
@@ -92,6 +94,11 @@ final class Readiness {
     List<String> missing() {
         List<String> missing = new ArrayList<>();
         away().forEach(part -> missing.add(part.name() + " is not available"));
+        if (datastore.now() instanceof ProblemSource store) {
+            store.problems().stream()
+                    .filter(problem -> problem.code().equals(StoreFaults.UNWRITABLE))
+                    .forEach(problem -> missing.add("the datastore cannot write: " + problem.text()));
+        }
         String waiting = waitsFor;
         if (!ready && !waiting.isEmpty()) {
             missing.add(waiting);

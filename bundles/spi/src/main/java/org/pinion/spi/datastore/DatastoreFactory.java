@@ -28,7 +28,8 @@ public interface DatastoreFactory {
      *
      * @param folder where stores are kept; the store has a folder with its name in it
      * @param settings the section's keys
-     * @throws org.pinion.spi.ClusterException with code {@code STORAGE} if it is in use or broken
+     * @throws org.pinion.spi.ClusterException with code {@code STORAGE} if it is in use, or incomplete or
+     *     damaged; its files are unchanged then
      */
     OpenDatastore open(Path folder, Map<String, Object> settings);
 

@@ -70,6 +70,29 @@ public final class StoppedPeer {
             String doing,
             StoreWork work)
             throws IOException {
+        withFactory(surroundings, program, folder, flags, doing, (reading, factory, section) -> {
+            try (OpenDatastore store = factory.open(section.folder(), section.settings())) {
+                work.run(reading, store);
+            }
+        });
+    }
+
+    /** Something to do with a store that is not open. */
+    @FunctionalInterface
+    public interface FactoryWork {
+        /** Does it, while the peer's folder is locked. */
+        void run(Reading files, DatastoreFactory factory, Store section) throws IOException;
+    }
+
+    /** As {@link #withStore}, for work on a store that may not open. */
+    public static void withFactory(
+            Surroundings surroundings,
+            String program,
+            Path folder,
+            Map<String, String> flags,
+            String doing,
+            FactoryWork work)
+            throws IOException {
         try (FolderLock lock = FolderLock.take(folder, program)) {
             lock.writePid();
             Reading reading = Providers.configFiles().read(folder, surroundings.environment(), flags);
@@ -81,8 +104,8 @@ public final class StoppedPeer {
                     reading.store().orElseThrow(() -> new CommandFailed("creating datastore: unknown datastore"));
             DatastoreFactory factory = Providers.one(
                     DatastoreFactory.class, one -> one.name().equals(section.factory()), section.factory());
-            try (OpenDatastore store = factory.open(section.folder(), section.settings())) {
-                work.run(reading, store);
+            try {
+                work.run(reading, factory, section);
             } catch (ClusterException e) {
                 throw new CommandFailed(doing + ": " + e.getMessage(), e);
             }

@@ -29,6 +29,7 @@ public final class Main {
             InitCommand.class,
             DaemonCommand.class,
             StateCommand.class,
+            SalvageCommand.class,
             IdCommand.class,
             ShellCommand.class,
             ConfigCommand.class,

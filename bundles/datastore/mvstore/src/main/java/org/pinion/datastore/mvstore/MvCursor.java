@@ -34,6 +34,7 @@ final class MvCursor implements Cursor<Row> {
     @Override
     public @Nullable Row next() {
         return store.reading(null, () -> {
+            store.requireOpen(this);
             Row row = rows.next();
             return row == null ? null : new Row(row.key().clone(), row.value().clone());
         });

@@ -14,6 +14,7 @@
 package org.pinion.datastore.mvstore;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -39,8 +41,9 @@ import org.pinion.spi.health.ProblemSource;
 public final class MvDatastore extends ForwardingDatastore implements ProblemSource {
     private final MvStore store;
     private final FullDisk fullDisk;
+    private final StoreFaults faults;
 
-    /** Opens the store; fails when it is in use. */
+    /** Opens the store; fails when it is in use or damaged. */
     @Activate
     public MvDatastore(@Reference PeerFolder folder, @Reference Executors executors, Map<String, Object> properties) {
         this(MvStore.open(data(folder, properties.get("folder")).resolve("mvstore")), executors);
@@ -50,6 +53,7 @@ public final class MvDatastore extends ForwardingDatastore implements ProblemSou
         super(store);
         this.store = store;
         fullDisk = new FullDisk(store.freeSpace(), executors.clock());
+        faults = new StoreFaults(executors);
     }
 
     private static Path data(PeerFolder folder, @Nullable Object chosen) {
@@ -60,7 +64,10 @@ public final class MvDatastore extends ForwardingDatastore implements ProblemSou
 
     @Override
     public List<Problem> problems() {
-        return fullDisk.problems();
+        List<Problem> problems = new ArrayList<>(fullDisk.problems());
+        problems.addAll(faults.unwritable(store.writeFailure()));
+        problems.addAll(faults.corrupt(store.damage()));
+        return problems;
     }
 
     /** Writes what is left and closes the file; whoever still reads gets {@code UNAVAILABLE}. */

@@ -14,11 +14,13 @@
 package org.pinion.datastore.mvstore;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.pinion.spi.datastore.DatastoreFactory;
+import org.pinion.spi.datastore.Salvageable;
 
 /** Opens the store on a plain class path. */
-public final class MvFactory implements DatastoreFactory {
+public final class MvFactory implements DatastoreFactory, Salvageable {
     /** For the service loader. */
     public MvFactory() {}
 
@@ -30,5 +32,10 @@ public final class MvFactory implements DatastoreFactory {
     @Override
     public OpenDatastore open(Path folder, Map<String, Object> settings) {
         return MvStore.open(folder.resolve(name()));
+    }
+
+    @Override
+    public List<String> salvage(Path folder, Map<String, Object> settings) {
+        return MvInspection.salvage(folder.resolve(name()));
     }
 }

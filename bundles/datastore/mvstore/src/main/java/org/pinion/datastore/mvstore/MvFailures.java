@@ -27,7 +27,7 @@ final class MvFailures {
     private MvFailures() {}
 
     /** A failure of {@code what} on the open store in {@code file}. */
-    static ClusterException of(String what, Path file, RuntimeException failure) {
+    static ClusterException of(String what, Path file, Exception failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (String.valueOf(cause.getMessage()).contains("No space left")) {
                 return storage(
@@ -56,26 +56,18 @@ final class MvFailures {
 
     /** A failure to open the store in {@code file}. */
     static ClusterException opening(Path file, RuntimeException failure) {
-        int code = failure instanceof MVStoreException known ? known.getErrorCode() : 0;
-        return switch (code) {
-            case DataUtils.ERROR_FILE_LOCKED ->
-                storage("the datastore in " + file + " is in use by another process, or twice by this one", failure);
-            case DataUtils.ERROR_FILE_CORRUPT, DataUtils.ERROR_UNSUPPORTED_FORMAT, DataUtils.ERROR_CHUNK_NOT_FOUND ->
-                storage(
-                        "the datastore in " + file + " is damaged (" + text(failure)
-                                + "); put back a copy of the file, or move it away to start empty",
-                        failure);
-            default -> of("opening", file, failure);
-        };
+        return failure instanceof MVStoreException known && known.getErrorCode() == DataUtils.ERROR_FILE_LOCKED
+                ? storage("the datastore in " + file + " is in use by another process, or twice by this one", failure)
+                : of("opening", file, failure);
     }
 
-    private static String text(RuntimeException failure) {
+    private static String text(Exception failure) {
         return failure.getCause() == null
                 ? String.valueOf(failure.getMessage())
                 : failure.getMessage() + ": " + failure.getCause().getMessage();
     }
 
-    private static ClusterException storage(String message, RuntimeException cause) {
+    private static ClusterException storage(String message, Exception cause) {
         return new ClusterException(ErrorCode.STORAGE, message, cause);
     }
 }

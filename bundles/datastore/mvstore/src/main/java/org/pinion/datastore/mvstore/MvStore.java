@@ -14,17 +14,14 @@
 package org.pinion.datastore.mvstore;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.h2.mvstore.MVStore;
+import java.util.stream.Stream;
 import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
@@ -32,7 +29,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFormat;
+import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
@@ -46,26 +43,18 @@ import org.slf4j.LoggerFactory;
 final class MvStore implements OpenDatastore {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.mvstore");
 
-    private static final String FILE = "pinion.mv";
-    private static final int CACHE_MEBIBYTES = 32;
-    /** A replaced part of the file is used again only so much later: by then what replaced it is on disk. */
-    private static final int RETENTION_MILLIS = 5_000;
     /** Rows in memory that are in no commit yet, at most. */
     private static final long MOST_UNSAVED_BYTES = 8L << 20;
     /** After so many bytes written the emptiest parts of the file are written together. */
     private static final long TIDY_EVERY_BYTES = 16L << 20;
 
-    private static final int TIDY_FILL_PERCENT = 60;
-    private static final int TIDY_BYTES = 8 << 20;
-    private static final int COMPACTED_FILL_PERCENT = 95;
-    private static final long MOST_MOVED_BYTES = 32L << 20;
     private static final int MOST_COMPACTION_STEPS = 10_000;
     private static final int MOST_IDLE_STEPS = 4;
 
     private final Path path;
-    private final SteadyFile file;
-    private final MVStore engine;
-    private final Map<Space, SpaceMap> maps = new EnumMap<>(Space.class);
+    /** Null if the store is open for reading only. */
+    private final @Nullable SyncMark mark;
+
     private final FreeSpace freeSpace;
     /** Held for reading by every use of a map, for writing while a batch is applied or committed. */
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
@@ -78,86 +67,66 @@ final class MvStore implements OpenDatastore {
     private long untidyBytes;
     private volatile boolean closing;
     private boolean closed;
+    /** Replaced under the write lock. */
+    private volatile MvEngine engine;
+    /** Stays once it is set: the engine closes itself after a failed write, and a failed fsync loses pages for good. */
+    private volatile @Nullable String writeFailure;
 
-    private MvStore(Path path, SteadyFile file, MVStore engine) {
-        this.path = path;
-        this.file = file;
+    private volatile boolean corruptPageSeen;
+
+    MvStore(Path folder, MvEngine engine, @Nullable SyncMark mark) {
+        path = folder.resolve(MvEngine.FILE);
         this.engine = engine;
-        freeSpace = FreeSpace.of(Objects.requireNonNull(path.getParent()), () -> unsavedBytes);
-        engine.setRetentionTime(RETENTION_MILLIS);
-        engine.setVersionsToKeep(0);
-        for (Space space : Space.values()) {
-            maps.put(space, new SpaceMap(engine, space));
-        }
+        this.mark = mark;
+        freeSpace = FreeSpace.of(folder, () -> unsavedBytes);
     }
 
-    /**
-     * Opens the store in {@code folder}, which is made when missing.
-     *
-     * @throws ClusterException {@code STORAGE} if it is in use or damaged
-     */
+    /** See {@link MvOpener#open}. */
     static MvStore open(Path folder) {
-        Path path = folder.resolve(FILE);
-        try {
-            Files.createDirectories(folder);
-        } catch (IOException e) {
-            throw new ClusterException(ErrorCode.STORAGE, "cannot make the datastore's folder " + folder + ": " + e, e);
-        }
-        SteadyFile file;
-        try {
-            file = new SteadyFile(path.toString(), Map.of("cacheSize", CACHE_MEBIBYTES));
-        } catch (IOException e) {
-            throw new ClusterException(ErrorCode.STORAGE, "cannot open the datastore in " + path + ": " + e, e);
-        } catch (MVStoreException e) {
-            throw MvFailures.opening(path, e);
-        }
-        MvStore store;
-        try {
-            MVStore engine = new MVStore.Builder()
-                    .adoptFileStore(file)
-                    .autoCommitDisabled()
-                    .autoCommitBufferSize(0)
-                    .compress()
-                    .open();
-            store = new MvStore(path, file, engine);
-        } catch (RuntimeException e) {
-            closeQuietly(file);
-            throw MvFailures.opening(path, e);
-        }
-        try {
-            StoreFormat.check(store, folder);
-            return store;
-        } catch (ClusterException newer) {
-            store.close();
-            throw newer;
-        }
+        return MvOpener.open(folder);
     }
 
-    private static void closeQuietly(SteadyFile file) {
-        try {
-            file.close();
-        } catch (MVStoreException e) {
-            LOG.debug("closing a file that could not be used: {}", e.toString());
-        }
+    /** For one thread. Throws the engine's own exception. */
+    static MvStore openReadOnly(Path folder) throws IOException {
+        return new MvStore(folder, new MvEngine(folder.resolve(MvEngine.FILE), true), null);
+    }
+
+    MvEngine engine() {
+        return engine;
+    }
+
+    /** The failure that keeps the store from writing; null while it can. */
+    @Nullable
+    String writeFailure() {
+        return writeFailure;
+    }
+
+    /** One line for people; null if no page is known to be corrupt. */
+    @Nullable
+    String damage() {
+        return corruptPageSeen || engine.hasOverlay()
+                ? "a page of " + path + " is corrupt, so the file cannot be fully compacted"
+                : null;
     }
 
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
         return reading(key, () -> {
-            byte[] value = map(space).get(key);
+            byte[] value = engine.map(space).get(key);
             return value == null ? null : value.clone();
         });
     }
 
     @Override
     public boolean contains(Space space, byte[] key) {
-        return Boolean.TRUE.equals(reading(key, () -> map(space).get(key) != null));
+        return Boolean.TRUE.equals(reading(key, () -> engine.map(space).get(key) != null));
     }
 
     @Override
     public Cursor<Row> scan(Space space, byte[] from, byte @Nullable [] to) {
         Cursor<Row> opened = reading(null, () -> {
-            MvCursor cursor = new MvCursor(this, map(space), engine.registerVersionUsage(), from.clone(), to);
+            MvCursor cursor =
+                    new MvCursor(this, engine.map(space), engine.store().registerVersionUsage(), from.clone(), to);
             cursors.add(cursor);
             return cursor;
         });
@@ -171,9 +140,19 @@ final class MvStore implements OpenDatastore {
             checkOpen();
             return task.get();
         } catch (MVStoreException e) {
+            if (MvFailures.isCorruption(e)) {
+                corruptPageSeen = true;
+            }
             throw MvFailures.reading(path, key, e);
         } finally {
             use.readLock().unlock();
+        }
+    }
+
+    /** Fails for a cursor of an earlier opening. The caller holds the use lock. */
+    void requireOpen(MvCursor cursor) {
+        if (!cursors.contains(cursor)) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "a scan of the datastore in " + path + " was closed");
         }
     }
 
@@ -182,7 +161,7 @@ final class MvStore implements OpenDatastore {
         use.readLock().lock();
         try {
             if (cursors.remove(cursor)) {
-                engine.deregisterVersionUsage(cursor.usage());
+                engine.store().deregisterVersionUsage(cursor.usage());
             }
         } finally {
             use.readLock().unlock();
@@ -199,13 +178,13 @@ final class MvStore implements OpenDatastore {
         boolean save;
         use.writeLock().lock();
         try {
-            checkOpen();
+            checkWritable();
             batch.changes().forEach(this::apply);
             mine = ++applied;
             unsavedBytes += batch.bytes();
             save = durability == Durability.SYNC || unsavedBytes > MOST_UNSAVED_BYTES;
         } catch (MVStoreException e) {
-            throw MvFailures.of("writing to", path, e);
+            throw failed("writing to", e);
         } finally {
             use.writeLock().unlock();
         }
@@ -217,9 +196,9 @@ final class MvStore implements OpenDatastore {
     private void apply(WriteBatch.Change change) {
         byte[] end = change.rangeEnd();
         if (end == null) {
-            map(change.space()).set(change.key(), change.value());
+            engine.map(change.space()).set(change.key(), change.value());
         } else {
-            map(change.space()).removeRange(change.key(), end);
+            engine.map(change.space()).removeRange(change.key(), end);
         }
     }
 
@@ -245,27 +224,64 @@ final class MvStore implements OpenDatastore {
             long upTo;
             use.writeLock().lock();
             try {
-                checkOpen();
+                checkWritable();
                 upTo = applied;
-                engine.commit();
+                engine.store().commit();
                 untidyBytes += unsavedBytes;
                 unsavedBytes = 0;
-                if (untidyBytes > TIDY_EVERY_BYTES && freeSpace.available() > TIDY_BYTES) {
+                if (untidyBytes > TIDY_EVERY_BYTES && rewriting(() -> MvCompaction.tidy(engine, freeSpace))) {
                     untidyBytes = 0;
-                    engine.compact(TIDY_FILL_PERCENT, TIDY_BYTES);
-                    engine.commit();
+                    engine.store().commit();
                 }
             } catch (MVStoreException e) {
-                throw MvFailures.of("writing to", path, e);
+                throw failed("writing to", e);
             } finally {
                 use.writeLock().unlock();
             }
-            try {
-                file.sync();
-            } catch (MVStoreException e) {
-                throw MvFailures.of("syncing", path, e);
-            }
+            syncFile();
             synced = upTo;
+        }
+    }
+
+    /** The caller holds {@link #syncing}. */
+    private void syncFile() {
+        try {
+            engine.file().sync();
+            if (mark != null) {
+                mark.advance(engine.version(), 0);
+            }
+        } catch (MVStoreException | IOException e) {
+            throw failed("syncing", e);
+        }
+    }
+
+    private ClusterException failed(String what, Exception failure) {
+        ClusterException told = MvFailures.of(what, path, failure);
+        writeFailure = told.getMessage();
+        return told;
+    }
+
+    /**
+     * Runs a step that rewrites pages, unless one is known to be corrupt. The engine closes itself when the step meets such
+     * a page; the caller has committed everything before, so the file is opened again.
+     */
+    private boolean rewriting(BooleanSupplier step) {
+        try {
+            return damage() == null && step.getAsBoolean();
+        } catch (MVStoreException e) {
+            if (!MvFailures.isCorruption(e)) {
+                throw e;
+            }
+            LOG.error("a compaction met corrupt data, reopening the datastore in {}: {}", path, e.getMessage());
+            corruptPageSeen = true;
+            cursors.clear();
+            engine.store().closeImmediately();
+            try {
+                engine = new MvEngine(path, false);
+            } catch (IOException unopened) {
+                throw failed("reopening", unopened);
+            }
+            return false;
         }
     }
 
@@ -281,11 +297,11 @@ final class MvStore implements OpenDatastore {
     @Override
     public long approximateBytes(Space space) {
         Long bytes = reading(null, () -> {
-            long all = maps.values().stream()
-                    .mapToLong(map -> map.rows().sizeAsLong())
+            long all = Stream.of(Space.values())
+                    .mapToLong(each -> engine.map(each).rows().sizeAsLong())
                     .sum();
-            long rows = map(space).rows().sizeAsLong();
-            return rows == 0 ? 0 : Math.max(1, (long) (file.size() * ((double) rows / all)));
+            long rows = engine.map(space).rows().sizeAsLong();
+            return rows == 0 ? 0 : Math.max(1, (long) (engine.file().size() * ((double) rows / all)));
         });
         return bytes == null ? 0 : bytes;
     }
@@ -302,10 +318,11 @@ final class MvStore implements OpenDatastore {
         int fullest = 0;
         int idle = 0;
         for (int step = 0; step < MOST_COMPACTION_STEPS && idle < MOST_IDLE_STEPS && !closing; step++) {
-            boolean some = compactStep(this::rewriteEmptiest);
-            if (!some && !compactStep(this::closeGaps)) {
+            boolean some = compactStep(() -> rewriting(() -> MvCompaction.rewriteEmptiest(engine, freeSpace)));
+            if (!some && !compactStep(() -> MvCompaction.closeGaps(engine, freeSpace))) {
                 return;
             }
+            SteadyFile file = engine.file();
             boolean better = file.size() < smallest || file.getChunksFillRate() > fullest;
             idle = better ? 0 : idle + 1;
             smallest = Math.min(smallest, file.size());
@@ -317,43 +334,34 @@ final class MvStore implements OpenDatastore {
         synchronized (syncing) {
             use.writeLock().lock();
             try {
-                checkOpen();
-                engine.setRetentionTime(0);
+                checkWritable();
+                if (engine.store().hasUnsavedChanges()) {
+                    // The step may reuse the space that this commit frees.
+                    engine.store().commit();
+                    syncFile();
+                }
+                engine.store().setRetentionTime(0);
                 boolean some = step.getAsBoolean();
-                engine.commit();
+                engine.store().commit();
                 unsavedBytes = 0;
                 // the next step may use the place of what this one wrote anew
-                file.sync();
+                syncFile();
                 return some;
             } catch (MVStoreException e) {
-                throw MvFailures.of("compacting", path, e);
+                throw failed("compacting", e);
             } finally {
-                engine.setRetentionTime(RETENTION_MILLIS);
+                engine.store().setRetentionTime(MvEngine.RETENTION_MILLIS);
                 use.writeLock().unlock();
             }
         }
     }
 
-    /** Returns whether there was something to do. */
-    private boolean rewriteEmptiest() {
-        int bytes = (int) Math.min(TIDY_BYTES, freeSpace.look().free() / 2);
-        return bytes > 0 && engine.compact(COMPACTED_FILL_PERCENT, bytes);
-    }
-
-    /** Moves the last parts into gaps before them; returns whether that made the file shorter. */
-    private boolean closeGaps() {
-        long before = file.size();
-        file.dropUnusedChunks();
-        // on its way a part may be at the end of the file for a while
-        file.compactMoveChunks(
-                COMPACTED_FILL_PERCENT,
-                Math.min(MOST_MOVED_BYTES, freeSpace.look().free() / 2),
-                engine);
-        return file.size() < before;
-    }
-
-    private SpaceMap map(Space space) {
-        return Objects.requireNonNull(maps.get(space));
+    private void checkWritable() {
+        checkOpen();
+        String failure = writeFailure;
+        if (failure != null) {
+            throw new ClusterException(ErrorCode.STORAGE, failure);
+        }
     }
 
     private void checkOpen() {
@@ -372,12 +380,17 @@ final class MvStore implements OpenDatastore {
                     return;
                 }
                 closed = true;
-                cursors.forEach(cursor -> engine.deregisterVersionUsage(cursor.usage()));
+                cursors.forEach(cursor -> engine.store().deregisterVersionUsage(cursor.usage()));
                 cursors.clear();
-                engine.close();
-            } catch (MVStoreException e) {
+                try (mark) {
+                    engine.store().close();
+                    if (mark != null && writeFailure == null) {
+                        mark.advance(engine.version(), 0);
+                    }
+                }
+            } catch (MVStoreException | IOException e) {
                 LOG.warn("closing the datastore in {} failed, it recovers when it is opened: {}", path, e.toString());
-                engine.closeImmediately();
+                engine.store().closeImmediately();
             } finally {
                 use.writeLock().unlock();
             }

@@ -34,7 +34,7 @@ final class SpaceMap {
     private final MVStore engine;
     private final String overlayName;
     private final MVMap<byte[], byte[]> rows;
-    private @Nullable MVMap<byte[], byte[]> overlay;
+    private volatile @Nullable MVMap<byte[], byte[]> overlay;
 
     SpaceMap(MVStore engine, Space space) {
         this.engine = engine;

@@ -30,16 +30,16 @@ final class SteadyFile extends SingleFileStore {
     private final RandomAccessFile file;
 
     /**
-     * Opens and locks the file, which is made when missing.
+     * Opens and locks the file, which is made when missing unless {@code readOnly}.
      *
      * @param config of the engine, for its cache
      */
-    SteadyFile(String name, Map<String, Object> config) throws IOException {
+    SteadyFile(String name, Map<String, Object> config, boolean readOnly) throws IOException {
         super(config);
-        open(name, false, null);
+        open(name, readOnly, null);
         RandomAccessFile opened;
         try {
-            opened = new RandomAccessFile(name, "rw");
+            opened = new RandomAccessFile(name, readOnly ? "r" : "rw");
         } catch (IOException e) {
             super.close();
             throw e;

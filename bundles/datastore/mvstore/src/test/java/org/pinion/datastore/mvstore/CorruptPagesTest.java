@@ -80,6 +80,26 @@ class CorruptPagesTest {
     }
 
     @Test
+    void theStoreKeepsWritingWhenACompactionMeetsACorruptPageAndSalvageRemovesIt() {
+        store.write(new WriteBatch().deleteRange(Space.BLOCKS, key(23), key(ROWS)), Durability.SYNC);
+        for (int i = 0; i < 2; i++) {
+            // The engine does not rewrite its newest commits.
+            store.write(new WriteBatch().put(Space.NODE, key(i), key(i)), Durability.SYNC);
+        }
+        assertThat(store.damage()).isNull();
+
+        store.compact(Space.BLOCKS);
+
+        assertThat(store.damage()).contains("pinion.mv is corrupt");
+        put(IntStream.of(7, 20));
+        store.close();
+        assertThat(MvInspection.salvage(folder)).anyMatch(line -> line.startsWith("BLOCKS is incomplete"));
+        store = MvStore.open(folder);
+        assertThat(store.damage()).isNull();
+        assertThat(corruptOnGet(store, Space.BLOCKS, 23, BYTES)).isEmpty();
+    }
+
+    @Test
     void writesAndDeletesHealRowsOfCorruptPagesForGood() {
         put(IntStream.of(7));
         store.write(new WriteBatch().delete(Space.BLOCKS, key(20)), Durability.SYNC);

@@ -40,10 +40,10 @@ final class Compactor {
         this.freeSpace = freeSpace;
     }
 
-    /** Compacts a family; the caller keeps the database open. One at a time. */
-    synchronized void compact(ColumnFamilyHandle family) throws RocksDBException {
+    /** Compacts a family, and its files of large values if {@code movesBlobs}; the caller keeps the database open. One at a time. */
+    synchronized void compact(ColumnFamilyHandle family, boolean movesBlobs) throws RocksDBException {
         compact(family, BottommostLevelCompaction.kIfHaveCompactionFilter);
-        for (int step = 0; step < MOST_STEPS && !cancelled; step++) {
+        for (int step = 0; movesBlobs && step < MOST_STEPS && !cancelled; step++) {
             double share = shareToEmpty(family);
             if (share == 0) {
                 return;

@@ -43,6 +43,10 @@ final class OpenPack {
         return number;
     }
 
+    long length() {
+        return length;
+    }
+
     boolean isFull() {
         return length >= Tuning.BLOB_FILE_BYTES;
     }

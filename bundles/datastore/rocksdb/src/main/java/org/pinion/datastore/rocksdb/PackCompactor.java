@@ -93,6 +93,9 @@ final class PackCompactor {
             List<Long> empty = sizes.keySet().stream()
                     .filter(pack -> !used.containsKey(pack))
                     .toList();
+            WriteBatch forgotten = new WriteBatch(Purpose.MAKING_ROOM);
+            empty.forEach(pack -> forgotten.delete(Space.META, PackRows.length(pack)));
+            rows.write(forgotten, Durability.LATER);
             rows.sync();
             if (!files.remove(empty) || step == MOST_STEPS) {
                 return;
@@ -165,7 +168,7 @@ final class PackCompactor {
                 }
                 target.requireSealed();
                 files.syncNames();
-                record(moves);
+                record(moves, target);
             }
         }
     }
@@ -173,7 +176,7 @@ final class PackCompactor {
     private record Move(Row from, Place to) {}
 
     /** Of those blocks that nobody removed or wrote anew meanwhile. */
-    private void record(List<Move> moves) {
+    private void record(List<Move> moves, OpenPack target) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         changing.lock();
         try {
@@ -182,6 +185,8 @@ final class PackCompactor {
                     batch.put(Space.META, move.from.key(), move.to.encode());
                 }
             }
+            PackRows.putLength(batch, target.number(), target.length());
+            PackRows.putLastNumber(batch, files.lastNumber());
             rows.write(batch, Durability.LATER);
         } finally {
             changing.unlock();

@@ -17,17 +17,17 @@ import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pinion.spi.datastore.StoreFolder;
 
 /** The folder of packs, which is made with the first of them. Any thread. */
 final class PackFiles {
@@ -73,27 +73,42 @@ final class PackFiles {
     }
 
     OpenPack create() throws IOException {
-        if (Files.notExists(folder)) {
-            Files.createDirectories(folder);
-            syncNames(folder.resolve(".."));
-        }
+        StoreFolder.create(folder);
         long number = lastNumber.incrementAndGet();
         return new OpenPack(number, path(number), bytes::addAndGet);
     }
 
     /** Puts on the disk which packs there are. */
     void syncNames() throws IOException {
-        syncNames(folder);
+        StoreFolder.sync(folder);
     }
 
-    private static void syncNames(Path of) throws IOException {
-        // other systems open no folders, and need no such sync
-        if (of.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            // the one kind of channel that goes on for an interrupted caller
-            try (AsynchronousFileChannel names = AsynchronousFileChannel.open(of, StandardOpenOption.READ)) {
-                names.force(true);
-            }
+    /** The highest number that a pack has had. */
+    long lastNumber() {
+        return lastNumber.get();
+    }
+
+    /** Keeps new packs from taking the numbers of packs that are deleted or missing. */
+    void skipNumbersUpTo(long number) {
+        lastNumber.accumulateAndGet(number, Math::max);
+    }
+
+    /**
+     * Keeps the present packs, whatever the store deletes later, as hard links in {@code packs} of another folder; or, if
+     * that is on another file system, in a subfolder of their own with the name of that folder.
+     */
+    void linkInto(Path other) throws IOException {
+        Set<Long> packs = sizes().keySet();
+        if (packs.isEmpty()) {
+            return;
         }
+        boolean sameDisk = Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
+        Path target = sameDisk ? other.resolve("packs") : StoreFolder.unusedName(folder, other.getFileName() + "-");
+        StoreFolder.create(target);
+        for (long pack : packs) {
+            Files.createLink(target.resolve(pack + ".pack"), path(pack));
+        }
+        StoreFolder.sync(target);
     }
 
     /** The block at a place; fails if it is not what was written. */

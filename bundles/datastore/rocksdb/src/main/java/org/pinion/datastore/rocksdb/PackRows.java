@@ -16,13 +16,16 @@ package org.pinion.datastore.rocksdb;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -31,6 +34,8 @@ import org.pinion.spi.flow.Cursor;
  * <pre>
  * store/place/     key of a block      its {@link Place}
  * store/unsynced/  number of a pack    nothing: rows name it, but it may not be on the disk
+ * store/pack/      number of a pack    its length in bytes
+ * store/lastpack                       the highest number that a pack has had
  * </pre>
  */
 final class PackRows {
@@ -38,6 +43,9 @@ final class PackRows {
     private static final byte[] PLACES_END = ascii("store/place0");
     private static final byte[] UNSYNCED = ascii("store/unsynced/");
     private static final byte[] UNSYNCED_END = ascii("store/unsynced0");
+    private static final byte[] LENGTHS = ascii("store/pack/");
+    private static final byte[] LENGTHS_END = ascii("store/pack0");
+    private static final byte[] LAST_NUMBER = ascii("store/lastpack");
 
     private PackRows() {}
 
@@ -88,6 +96,48 @@ final class PackRows {
             }
         }
         return packs;
+    }
+
+    static byte[] length(long pack) {
+        return ByteBuffer.allocate(LENGTHS.length + Long.BYTES)
+                .put(LENGTHS)
+                .putLong(pack)
+                .array();
+    }
+
+    static void putLength(WriteBatch batch, long pack, long bytes) {
+        batch.put(Space.META, length(pack), number(bytes));
+    }
+
+    /** By the number of the pack. */
+    static Map<Long, Long> lengths(Datastore rows) {
+        Map<Long, Long> lengths = new HashMap<>();
+        try (Cursor<Row> all = rows.scan(Space.META, LENGTHS, LENGTHS_END)) {
+            for (Row row = nextReadable(all); row != null; row = nextReadable(all)) {
+                lengths.put(
+                        ByteBuffer.wrap(row.key()).getLong(LENGTHS.length),
+                        ByteBuffer.wrap(row.value()).getLong());
+            }
+        }
+        return lengths;
+    }
+
+    static void putLastNumber(WriteBatch batch, long pack) {
+        batch.put(Space.META, LAST_NUMBER, number(pack));
+    }
+
+    /** 0 if none is recorded or its row is corrupt. */
+    static long lastNumber(Datastore rows) {
+        try {
+            byte[] value = rows.get(Space.META, LAST_NUMBER);
+            return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+        } catch (CorruptDataException e) {
+            return 0;
+        }
+    }
+
+    private static byte[] number(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
     private static byte[] ascii(String text) {

@@ -74,6 +74,9 @@ final class PackWriter {
                 }
             }
         }
+        for (long pack : unsynced) {
+            batch.delete(Space.META, PackRows.length(pack));
+        }
         unmark(batch, Durability.SYNC);
     }
 
@@ -84,6 +87,7 @@ final class PackWriter {
         if (!unsynced.contains(pack.number())) {
             StoreFormat.mark(places, PackingStore.FORMAT);
             places.put(Space.META, PackRows.unsynced(pack.number()), new byte[0]);
+            PackRows.putLastNumber(places, files.lastNumber());
         }
         for (WriteBatch.Change change : blocks.changes()) {
             byte[] block = Objects.requireNonNull(change.value());
@@ -92,6 +96,7 @@ final class PackWriter {
                     PackRows.place(change.key()),
                     pack.append(block, Place.checksumOf(block)).encode());
         }
+        PackRows.putLength(places, pack.number(), pack.length());
         rows.write(places, Durability.LATER);
         unsynced.add(pack.number());
     }

@@ -16,19 +16,22 @@ package org.pinion.datastore.rocksdb;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFormat;
+import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.WriteBatch.Change;
 import org.pinion.spi.flow.Cursor;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,14 +55,27 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
     /** Held while blocks change; who reads one, or writes other rows, does without. */
     private final Lock changing = new ReentrantLock();
 
+    private final FolderClaim claim;
+    private volatile @Nullable String syncFailure;
     private boolean closed;
 
-    private PackingStore(RocksStore rows, Executor sealer) throws IOException {
+    private PackingStore(RocksStore rows, FolderClaim claim, @Nullable PackCatalog catalog, Executor sealer)
+            throws IOException {
         super(rows);
         this.rows = rows;
+        this.claim = claim;
         files = new PackFiles(rows.folder().resolve("packs"));
         writer = new PackWriter(rows, files, sealer);
         compactor = new PackCompactor(rows, files, rows.freeSpace(), changing);
+        if (catalog != null) {
+            files.skipNumbersUpTo(catalog.lastNumber());
+            try {
+                rows.write(catalog.corrections(), Durability.SYNC);
+            } catch (ClusterException e) {
+                LOG.warn(
+                        "the list of packs is not updated, the next start reads their index again: {}", e.getMessage());
+            }
+        }
         writer.recover();
     }
 
@@ -67,16 +83,74 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
      * Opens the store in {@code folder}, which is made when missing.
      *
      * @param sealer waits for the disk while the writer goes on
-     * @throws ClusterException {@code STORAGE} as {@link RocksStore#open}, or if a newer program wrote it
+     * @throws ClusterException {@code STORAGE} if it is in use or damaged, or a newer program wrote it
      */
     static PackingStore open(Path folder, Settings settings, Executor sealer) {
-        RocksStore rows = RocksStore.open(folder, settings);
+        return open(folder, settings, sealer, false);
+    }
+
+    /**
+     * As {@link #open(Path, Settings, Executor)}.
+     *
+     * @param reportsProblems whether the caller reports {@link DamagedLogs}; only then a corrupt log is passed over
+     */
+    static PackingStore open(Path folder, Settings settings, Executor sealer, boolean reportsProblems) {
+        FolderClaim claim = null;
+        RocksStore rows = null;
         try {
-            StoreFormat.check(rows, folder, FORMAT);
-            return new PackingStore(rows, sealer);
-        } catch (IOException | ClusterException e) {
-            rows.close();
-            throw e instanceof ClusterException told ? told : RocksFailures.of("opening", folder, e);
+            StoreFolder.create(folder);
+            claim = new FolderClaim(folder);
+            PackCatalog catalog = inspect(folder, settings, reportsProblems);
+            rows = new RocksStore(folder, settings);
+            return new PackingStore(rows, claim, catalog, sealer);
+        } catch (IOException | RocksDBException | RuntimeException e) {
+            if (rows != null) {
+                rows.close();
+            }
+            if (claim != null) {
+                claim.close();
+            }
+            throw e instanceof RuntimeException told ? told : RocksFailures.opening(folder, e);
+        }
+    }
+
+    private static @Nullable PackCatalog inspect(Path folder, Settings settings, boolean reportsProblems)
+            throws IOException, RocksDBException {
+        if (StoreFolder.isHalfReplaced(folder)) {
+            throw StoreFolder.refusal(folder, "its salvage was interrupted");
+        }
+        StoreInspection inspection = new StoreInspection(folder, settings);
+        List<StoreInspection.Fault> faults = inspection.faults();
+        if (reportsProblems && faults.size() == 1 && faults.get(0).kind() == StoreInspection.Kind.LOG_CORRUPT) {
+            Path copy = DamagedLogs.preserve(folder);
+            LOG.error(
+                    "the datastore in {} is damaged: {}; it is kept as it was in {}",
+                    folder,
+                    faults.get(0).text(),
+                    copy);
+        } else if (!faults.isEmpty()) {
+            throw StoreFolder.refusal(
+                    folder, faults.stream().map(StoreInspection.Fault::text).collect(Collectors.joining("; ")));
+        }
+        return inspection.catalog();
+    }
+
+    /** The failure that keeps the store from writing; null while it can. */
+    @Nullable
+    String writeFailure() {
+        String packs = syncFailure;
+        return packs != null ? packs : rows.writeFailure();
+    }
+
+    /** Finds out whether the store can write, which {@link #writeFailure} then tells. */
+    void probe() {
+        try {
+            rows.probe();
+            if (syncFailure != null) {
+                syncPacks();
+            }
+        } catch (ClusterException e) {
+            LOG.debug("the datastore cannot write: {}", e.getMessage());
         }
     }
 
@@ -222,14 +296,17 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
     }
 
     private void syncPacks() {
-        if (writer.isSynced()) {
+        if (writer.isSynced() && syncFailure == null) {
             return;
         }
         enter();
         try {
             writer.sync();
+            syncFailure = null;
         } catch (IOException e) {
-            throw RocksFailures.of("syncing", rows.folder(), e);
+            ClusterException told = RocksFailures.of("syncing", rows.folder(), e);
+            syncFailure = told.getMessage();
+            throw told;
         } finally {
             changing.unlock();
         }
@@ -266,6 +343,10 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
     public void close() {
         compactor.cancel();
         changing.lock();
+        if (closed) {
+            changing.unlock();
+            return;
+        }
         try {
             closed = true;
             writer.sync();
@@ -277,6 +358,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         } finally {
             changing.unlock();
             rows.close();
+            claim.close();
         }
     }
 }

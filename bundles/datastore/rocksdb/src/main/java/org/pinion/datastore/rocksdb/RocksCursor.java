@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.KeySearch;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.ColumnFamilyHandle;
@@ -40,8 +41,24 @@ final class RocksCursor implements Cursor<Row> {
 
     private static final long WIDE_READAHEAD_BYTES = 1L << 20;
 
-    private final RocksStore store;
-    private final ReadOptions read = new ReadOptions();
+    /** Keeps the engine open for a cursor. */
+    interface Owner {
+        /** Fails once the engine is closed; to be followed by {@link #leave}. */
+        void enter();
+
+        void leave();
+
+        /** What a released cursor fails with. */
+        ClusterException gone();
+
+        ClusterException readFailure(byte @Nullable [] key, RocksDBException failure);
+
+        /** Releases the cursor unless that has happened. */
+        void forget(RocksCursor cursor);
+    }
+
+    private final Owner store;
+    private final ReadOptions read;
     private RocksIterator iterator;
     private final Deque<AbstractNativeReference> options = new ArrayDeque<>();
     private final RocksDB db;
@@ -56,13 +73,13 @@ final class RocksCursor implements Cursor<Row> {
     private boolean released;
 
     /** Opens the iterator; the caller holds the store's use lock. */
-    RocksCursor(
-            RocksStore store, RocksDB db, ColumnFamilyHandle family, boolean blobs, byte[] from, byte @Nullable [] to) {
+    RocksCursor(Owner store, RocksEngine engine, Space space, byte[] from, byte @Nullable [] to) {
         this.store = store;
-        this.db = db;
-        this.family = family;
+        db = engine.db();
+        family = engine.family(space);
         position = from;
-        snapshot = blobs ? db.getSnapshot() : null;
+        snapshot = Tuning.hasBlobs(space) ? db.getSnapshot() : null;
+        read = new ReadOptions();
         if (snapshot != null) {
             read.setSnapshot(snapshot);
         }
@@ -105,7 +122,7 @@ final class RocksCursor implements Cursor<Row> {
             return advance();
         } catch (RocksDBException e) {
             ended = true;
-            throw RocksFailures.isCorruption(e) ? skipCorrupt(e) : RocksFailures.of("reading", store.folder(), e);
+            throw RocksFailures.isCorruption(e) ? skipCorrupt(e) : store.readFailure(null, e);
         } finally {
             store.leave();
         }
@@ -141,7 +158,7 @@ final class RocksCursor implements Cursor<Row> {
             positioned = false;
             ended = false;
         }
-        return RocksFailures.reading(store.folder(), key, failure);
+        return store.readFailure(key, failure);
     }
 
     private boolean seekFails(byte[] key) {

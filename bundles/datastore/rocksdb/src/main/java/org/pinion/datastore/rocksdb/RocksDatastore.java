@@ -13,9 +13,14 @@
  */
 package org.pinion.datastore.rocksdb;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -26,8 +31,10 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
@@ -43,8 +50,12 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
     private final PackingStore store;
     private final Workers sealer;
     private final FullDisk fullDisk;
+    private final StoreFaults faults;
+    private final LastingProblem damagedLog;
+    private final List<Path> damagedLogCopies;
+    private final AtomicBoolean probing = new AtomicBoolean();
 
-    /** Opens the store; fails when it is in use. */
+    /** Opens the store; fails when it is in use or damaged. */
     @Activate
     public RocksDatastore(
             @Reference PeerFolder folder, @Reference Executors executors, Map<String, Object> properties) {
@@ -64,11 +75,19 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
         this.store = store;
         this.sealer = sealer;
         fullDisk = new FullDisk(store.engine().freeSpace(), executors.clock());
+        faults = new StoreFaults(executors);
+        damagedLog = new LastingProblem(DamagedLogs.CODE, Duration.ZERO, executors);
+        try {
+            damagedLogCopies = DamagedLogs.list(store.engine().folder());
+        } catch (IOException e) {
+            close();
+            throw RocksFailures.opening(store.engine().folder(), e);
+        }
     }
 
     private static PackingStore open(Path folder, Settings settings, Workers sealer) {
         try {
-            return PackingStore.open(folder, settings, sealer);
+            return PackingStore.open(folder, settings, sealer, true);
         } catch (RuntimeException e) {
             sealer.close();
             throw e;
@@ -84,7 +103,29 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
 
     @Override
     public List<Problem> problems() {
-        return fullDisk.problems();
+        probeIfNeeded();
+        List<Problem> problems = new ArrayList<>(fullDisk.problems());
+        problems.addAll(faults.unwritable(store.writeFailure()));
+        problems.addAll(faults.corrupt(store.engine().damage().describe()));
+        problems.addAll(damagedLog.look(DamagedLogs.describe(damagedLogCopies)));
+        return problems;
+    }
+
+    /** An idle peer would notice neither that the engine has stopped writing nor that it writes again. */
+    private void probeIfNeeded() {
+        if ((store.engine().needsProbe() || store.writeFailure() != null) && probing.compareAndSet(false, true)) {
+            try {
+                sealer.execute(() -> {
+                    try {
+                        store.probe();
+                    } finally {
+                        probing.set(false);
+                    }
+                });
+            } catch (RejectedExecutionException busy) {
+                probing.set(false);
+            }
+        }
     }
 
     @Override

@@ -14,11 +14,13 @@
 package org.pinion.datastore.rocksdb;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.pinion.spi.datastore.DatastoreFactory;
+import org.pinion.spi.datastore.Salvageable;
 
 /** Opens the store on a plain class path. */
-public final class RocksFactory implements DatastoreFactory {
+public final class RocksFactory implements DatastoreFactory, Salvageable {
     /** For the service loader. */
     public RocksFactory() {}
 
@@ -30,5 +32,10 @@ public final class RocksFactory implements DatastoreFactory {
     @Override
     public OpenDatastore open(Path folder, Map<String, Object> settings) {
         return PackingStore.open(folder.resolve(name()), Settings.of(settings), Runnable::run);
+    }
+
+    @Override
+    public List<String> salvage(Path folder, Map<String, Object> settings) {
+        return RocksSalvage.run(folder.resolve(name()), Settings.of(settings));
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Salvageable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -52,19 +53,23 @@ final class RocksFailures {
     }
 
     /** A failure to open the store in {@code folder}. */
-    static ClusterException opening(Path folder, RocksDBException failure) {
+    static ClusterException opening(Path folder, Exception failure) {
         if (mentions(failure, "/LOCK:") || mentions(failure, "lock hold by")) {
-            return storage(
-                    "the datastore in " + folder + " is in use by another process, or twice by this one", failure);
+            return inUse(folder);
         }
-        Status status = failure.getStatus();
-        if (status != null && status.getCode() == Status.Code.Corruption) {
+        if (isCorruption(failure)) {
             return storage(
-                    "the datastore in " + folder + " is damaged (" + failure.getMessage()
-                            + "); put back a copy of the folder, or move it away to start empty",
+                    "the datastore in " + folder + " is damaged (" + failure.getMessage() + "); run \""
+                            + Salvageable.COMMAND + "\", which keeps what is readable and deletes nothing",
                     failure);
         }
         return of("opening", folder, failure);
+    }
+
+    static ClusterException inUse(Path folder) {
+        return new ClusterException(
+                ErrorCode.STORAGE,
+                "the datastore in " + folder + " is in use by another process, or twice by this one");
     }
 
     private static boolean mentions(Exception failure, String text) {

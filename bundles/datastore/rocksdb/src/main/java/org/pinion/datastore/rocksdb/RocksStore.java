@@ -14,18 +14,11 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
@@ -35,14 +28,7 @@ import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.DBOptions;
-import org.rocksdb.FlushOptions;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,120 +38,61 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A use of a closed native object would crash the process. So every call holds the use lock, {@link #close} waits
  * for those that are under way, and cursors that are still open are released first and fail afterwards.
+ *
+ * <p>The engine refuses all writes for good once a compaction meets corrupt data. The write that finds it so reopens it
+ * without that compaction.
  */
-final class RocksStore implements OpenDatastore {
+final class RocksStore implements OpenDatastore, RocksCursor.Owner {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
 
-    private static final int BATCH_HEAD_BYTES = 12;
-    /** Kind, family and two lengths. */
-    private static final int CHANGE_HEAD_BYTES = 16;
-
-    private static final int MAX_RESERVED_BYTES = 8 << 20;
-
     private final Path folder;
-    private final Tuning tuning;
-    private final RocksDB db;
-    private final List<ColumnFamilyHandle> handles;
-    private final Map<Space, ColumnFamilyHandle> families = new EnumMap<>(Space.class);
-    private final WriteOptions syncWrites = new WriteOptions().setSync(true);
-    private final WriteOptions laterWrites = new WriteOptions().setSync(false);
-    private final WriteOptions unloggedWrites = new WriteOptions().setDisableWAL(true);
-    /** Spaces with rows that are in no log and perhaps in no file. */
-    private final Set<Space> unlogged = ConcurrentHashMap.newKeySet();
-
-    private final SyncedWrites syncs = new SyncedWrites();
+    private final Settings settings;
     private final FreeSpace freeSpace;
-    private final DiskRoom room;
-    private final Compactor compactor;
+    private final TableDamage damage;
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
     private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
-    private boolean closed;
+    /** Replaced under the write lock; null once the store is closed or could not be reopened. */
+    private volatile @Nullable Opening opening;
 
-    private RocksStore(Path folder, Tuning tuning, RocksDB db, List<ColumnFamilyHandle> handles)
-            throws RocksDBException {
-        this.folder = folder;
-        this.tuning = tuning;
-        this.db = db;
-        this.handles = handles;
-        this.freeSpace = FreeSpace.of(folder, this::unwrittenBytes);
-        this.room = new DiskRoom(db, handles, freeSpace, this::unwrittenBytes);
-        this.compactor = new Compactor(db, freeSpace);
-        for (ColumnFamilyHandle handle : handles) {
-            String name = new String(handle.getName(), StandardCharsets.UTF_8);
-            for (Space space : Space.values()) {
-                if (familyName(space).equals(name)) {
-                    families.put(space, handle);
-                }
-            }
-        }
+    private volatile @Nullable String writeFailure;
+    private volatile long backgroundErrors;
+
+    private record Opening(RocksEngine engine, RocksWriter writer, DiskRoom room, Compactor compactor) {}
+
+    @FunctionalInterface
+    private interface Change {
+        void apply(Opening opening) throws RocksDBException, IOException;
     }
 
     /**
-     * Opens the store in {@code folder}, which is made when missing.
+     * Opens the store in a folder that is empty or has passed its {@link StoreInspection}.
      *
-     * @throws ClusterException {@code STORAGE} if it is in use, damaged, or the native library cannot be loaded
+     * @throws ClusterException {@code STORAGE} if that fails
      */
-    static RocksStore open(Path folder, Settings settings) {
+    RocksStore(Path folder, Settings settings) {
+        this.folder = folder;
+        this.settings = settings;
+        freeSpace = FreeSpace.of(folder, this::unwrittenBytes);
+        damage = new TableDamage(folder);
         try {
-            Files.createDirectories(folder);
-        } catch (IOException e) {
-            throw new ClusterException(ErrorCode.STORAGE, "cannot make the datastore's folder " + folder + ": " + e, e);
-        }
-        loadLibrary();
-        Tuning tuning = new Tuning(settings);
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
-        try {
-            List<ColumnFamilyDescriptor> descriptors = descriptors(folder, tuning);
-            DBOptions options = tuning.database(folder.toFile().getTotalSpace());
-            RocksDB db = RocksDB.open(options, folder.toString(), descriptors, handles);
-            return new RocksStore(folder, tuning, db, handles);
-        } catch (RocksDBException e) {
-            tuning.close();
+            opening = open();
+        } catch (RocksDBException | IOException e) {
             throw RocksFailures.opening(folder, e);
         }
     }
 
-    private static void loadLibrary() {
+    private Opening open() throws RocksDBException, IOException {
+        RocksEngine engine = RocksEngine.open(folder, settings, damage.uncompacted());
         try {
-            RocksDB.loadLibrary();
-        } catch (LinkageError | RuntimeException e) {
-            throw new ClusterException(
-                    ErrorCode.STORAGE,
-                    "no native library of RocksDB for " + System.getProperty("os.name") + " "
-                            + System.getProperty("os.arch") + ": " + e.getMessage()
-                            + "; use another datastore section",
-                    e);
+            return new Opening(
+                    engine,
+                    new RocksWriter(engine, folder),
+                    new DiskRoom(engine.db(), engine.handles(), freeSpace, this::unwrittenBytes),
+                    new Compactor(engine.db(), freeSpace));
+        } catch (RocksDBException | IOException e) {
+            engine.close();
+            throw e;
         }
-    }
-
-    private static List<ColumnFamilyDescriptor> descriptors(Path folder, Tuning tuning) throws RocksDBException {
-        List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        List<String> known = new ArrayList<>();
-        for (Space space : Space.values()) {
-            known.add(familyName(space));
-            descriptors.add(new ColumnFamilyDescriptor(utf8(familyName(space)), tuning.family(space)));
-        }
-        List<byte[]> existing;
-        try (Options plain = new Options()) {
-            existing = RocksDB.listColumnFamilies(plain, folder.toString());
-        }
-        if (existing.isEmpty()) {
-            existing = List.of(RocksDB.DEFAULT_COLUMN_FAMILY);
-        }
-        for (byte[] name : existing) {
-            if (!known.contains(new String(name, StandardCharsets.UTF_8))) {
-                descriptors.add(new ColumnFamilyDescriptor(name, tuning.unknown()));
-            }
-        }
-        return descriptors;
-    }
-
-    private static String familyName(Space space) {
-        return space.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     Path folder() {
@@ -178,11 +105,11 @@ final class RocksStore implements OpenDatastore {
 
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
-        enter();
+        RocksEngine engine = acquire().engine;
         try {
-            return db.get(family(space), key);
+            return engine.db().get(engine.family(space), key);
         } catch (RocksDBException e) {
-            throw RocksFailures.reading(folder, key, e);
+            throw readFailure(key, e);
         } finally {
             leave();
         }
@@ -190,26 +117,27 @@ final class RocksStore implements OpenDatastore {
 
     @Override
     public boolean contains(Space space, byte[] key) {
-        enter();
+        RocksEngine engine = acquire().engine;
         try {
-            return exists(space, key);
+            return engine.exists(space, key);
         } catch (RocksDBException e) {
-            throw RocksFailures.reading(folder, key, e);
+            throw readFailure(key, e);
         } finally {
             leave();
         }
     }
 
-    /** The native method throws this exception without declaring it. */
-    private boolean exists(Space space, byte[] key) throws RocksDBException {
-        return db.keyExists(family(space), key);
+    @Override
+    public ClusterException readFailure(byte @Nullable [] key, RocksDBException failure) {
+        damage.note(failure);
+        return RocksFailures.reading(folder, key, failure);
     }
 
     @Override
     public Cursor<Row> scan(Space space, byte[] from, byte @Nullable [] to) {
-        enter();
+        RocksEngine engine = acquire().engine;
         try {
-            RocksCursor cursor = new RocksCursor(this, db, family(space), Tuning.hasBlobs(space), from, to);
+            RocksCursor cursor = new RocksCursor(this, engine, space, from, to);
             cursors.add(cursor);
             return cursor;
         } finally {
@@ -222,48 +150,112 @@ final class RocksStore implements OpenDatastore {
         if (batch.isEmpty()) {
             return;
         }
-        enter();
-        try (org.rocksdb.WriteBatch changes = new org.rocksdb.WriteBatch(reserved(batch))) {
-            room.check(batch);
-            for (WriteBatch.Change change : batch.changes()) {
-                add(changes, change);
-            }
-            switch (durability) {
-                case SYNC -> {
-                    long before = db.getLatestSequenceNumber();
-                    db.write(syncWrites, changes);
-                    syncs.written(before);
-                }
-                case LATER -> db.write(laterWrites, changes);
-                case UNLOGGED -> {
-                    db.write(unloggedWrites, changes);
-                    batch.changes().forEach(change -> unlogged.add(change.space()));
-                }
-            }
-        } catch (RocksDBException e) {
-            throw RocksFailures.of("writing to", folder, e);
-        } finally {
-            leave();
+        change("writing to", now -> {
+            now.room.check(batch);
+            now.writer.write(batch, durability);
+        });
+        if (writeFailure != null) {
+            writeFailure = null;
         }
     }
 
     /** Fails as {@link #write} does when the disk has no room for a batch. */
     void requireRoom(WriteBatch batch) {
-        enter();
-        try {
-            room.check(batch);
-        } catch (RocksDBException e) {
-            throw RocksFailures.of("writing to", folder, e);
-        } finally {
-            leave();
+        change("writing to", now -> now.room.check(batch));
+    }
+
+    /** Each repetition follows a reopening that has set one more cause aside. */
+    private void change(String what, Change change) {
+        for (int attempt = 0; ; attempt++) {
+            Opening now = acquire();
+            Exception failure;
+            try {
+                change.apply(now);
+                return;
+            } catch (RocksDBException | IOException e) {
+                failure = e;
+            } finally {
+                leave();
+            }
+            if (attempt > Space.values().length
+                    || !(failure instanceof RocksDBException cause
+                            && RocksFailures.isCorruption(cause)
+                            && reopen(now, cause))) {
+                ClusterException told = RocksFailures.of(what, folder, failure);
+                writeFailure = told.getMessage();
+                throw told;
+            }
         }
+    }
+
+    /** Returns whether the opening that failed has been replaced. */
+    @SuppressWarnings("ReferenceEquality") // the very same opening
+    private boolean reopen(Opening failed, RocksDBException cause) {
+        use.writeLock().lock();
+        try {
+            if (opening != failed) {
+                return true;
+            }
+            if (!damage.isolate(cause, failed.engine)) {
+                return false;
+            }
+            LOG.error("a compaction met corrupt data, reopening the datastore in {}: {}", folder, cause.getMessage());
+            WriteBatch unflushed = failed.writer.unflushedRows();
+            release(failed);
+            Opening next = open();
+            try {
+                next.writer.write(unflushed, Durability.LATER);
+            } catch (RocksDBException | IOException e) {
+                // Without those rows the next sync would report them as durable.
+                release(next);
+                throw e;
+            }
+            backgroundErrors = 0;
+            opening = next;
+            return true;
+        } catch (RocksDBException | IOException e) {
+            cause.addSuppressed(e);
+            return false;
+        } finally {
+            use.writeLock().unlock();
+        }
+    }
+
+    /** The failure that keeps the store from writing; null while it can. */
+    @Nullable
+    String writeFailure() {
+        return writeFailure;
+    }
+
+    TableDamage damage() {
+        return damage;
+    }
+
+    /** Whether {@link #probe} may find a change: a write has failed, or a background job since the last call. */
+    boolean needsProbe() {
+        long before = backgroundErrors;
+        long errors = measure(db -> db.getLongProperty("rocksdb.background-errors"));
+        backgroundErrors = errors;
+        return writeFailure != null || errors > before;
+    }
+
+    /** Finds out whether the store can write, for a peer in which nothing else writes. */
+    void probe() {
+        change("writing to", now -> now.writer.probe());
+        writeFailure = null;
     }
 
     /** What the engine has in memory only; nothing when it is closed. */
     private long unwrittenBytes() {
+        return measure(db -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
+    }
+
+    /** 0 when the store is closed. */
+    private long measure(RocksEngine.Measurement measurement) {
         use.readLock().lock();
         try {
-            return closed ? 0 : db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+            Opening now = opening;
+            return now == null ? 0 : measurement.of(now.engine.db());
         } catch (RocksDBException e) {
             throw RocksFailures.of("measuring", folder, e);
         } finally {
@@ -271,94 +263,37 @@ final class RocksStore implements OpenDatastore {
         }
     }
 
-    /** Room for all, or a large batch is copied while it grows. */
-    private static int reserved(WriteBatch batch) {
-        return (int) Math.min(
-                batch.bytes()
-                        + BATCH_HEAD_BYTES
-                        + (long) CHANGE_HEAD_BYTES * batch.changes().size(),
-                MAX_RESERVED_BYTES);
-    }
-
-    private void add(org.rocksdb.WriteBatch changes, WriteBatch.Change change) throws RocksDBException {
-        ColumnFamilyHandle family = family(change.space());
-        byte[] value = change.value();
-        byte[] end = change.rangeEnd();
-        if (value != null) {
-            changes.put(family, change.key(), value);
-        } else if (end != null) {
-            changes.deleteRange(family, change.key(), end);
-        } else {
-            changes.delete(family, change.key());
-        }
-    }
-
     @Override
     public void sync() {
-        enter();
-        try {
-            flushUnlogged();
-            long before = db.getLatestSequenceNumber();
-            db.syncWal();
-            syncs.reached(before);
-        } catch (RocksDBException e) {
-            throw RocksFailures.of("syncing", folder, e);
-        } finally {
-            leave();
-        }
+        change("syncing", now -> now.writer.sync());
     }
 
     @Override
     public void sync(Duration patience) {
+        Opening now = acquire();
         long written;
-        enter();
         try {
-            written = db.getLatestSequenceNumber();
+            written = now.engine.db().getLatestSequenceNumber();
         } finally {
             leave();
         }
-        if (!unlogged.isEmpty() || !syncs.await(written, patience)) {
+        if (!now.writer.unflushed().isEmpty() || !now.writer.syncs().await(written, patience)) {
             sync();
-        }
-    }
-
-    /** What no log has must be in files. */
-    private void flushUnlogged() throws RocksDBException {
-        for (Space space : Space.values()) {
-            if (!unlogged.remove(space)) {
-                continue;
-            }
-            try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-                db.flush(options, family(space));
-            } catch (RocksDBException e) {
-                unlogged.add(space);
-                throw e;
-            }
         }
     }
 
     /** Bytes a second that writes are slowed down to; 0 = they are not, -1 = they are stopped. */
     long stalledTo() {
-        enter();
-        try {
-            return db.getLongProperty("rocksdb.is-write-stopped") != 0
-                    ? -1
-                    : db.getLongProperty("rocksdb.actual-delayed-write-rate");
-        } catch (RocksDBException e) {
-            throw RocksFailures.of("measuring", folder, e);
-        } finally {
-            leave();
-        }
+        return measure(db -> db.getLongProperty("rocksdb.is-write-stopped") != 0
+                ? -1
+                : db.getLongProperty("rocksdb.actual-delayed-write-rate"));
     }
 
     @Override
     public long approximateBytes(Space space) {
-        enter();
+        RocksEngine engine = acquire().engine;
         try {
-            ColumnFamilyHandle family = family(space);
-            return db.getLongProperty(family, "rocksdb.live-sst-files-size")
-                    + db.getLongProperty(family, "rocksdb.live-blob-file-size")
-                    + db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+            return engine.bytes(space);
         } catch (RocksDBException e) {
             throw RocksFailures.of("measuring", folder, e);
         } finally {
@@ -369,50 +304,55 @@ final class RocksStore implements OpenDatastore {
     @Override
     public long availableBytes() {
         enter();
-        try {
-            return freeSpace.available();
-        } finally {
-            leave();
-        }
+        leave();
+        return freeSpace.available();
     }
 
     @Override
     public void compact(Space space) {
-        enter();
-        try {
-            room.dropLogs();
-            compactor.compact(family(space));
-        } catch (RocksDBException e) {
-            throw RocksFailures.of("compacting", folder, e);
-        } finally {
-            leave();
-        }
-    }
-
-    private ColumnFamilyHandle family(Space space) {
-        return Objects.requireNonNull(families.get(space));
+        AtomicInteger attempts = new AtomicInteger();
+        change("compacting", now -> {
+            now.room.dropLogs();
+            if (damage.uncompacted().contains(space)) {
+                return;
+            }
+            // A repetition must not meet the same corrupt blob.
+            boolean movesBlobs = attempts.getAndIncrement() == 0;
+            now.compactor.compact(now.engine.family(space), movesBlobs);
+            if (movesBlobs && space == Space.BLOCKS) {
+                damage.blobsCompacted();
+            }
+        });
     }
 
     /** Takes the use lock; to be followed by {@link #leave}. Fails once the store is closed. */
-    void enter() {
+    private Opening acquire() {
         use.readLock().lock();
-        if (closed) {
+        Opening now = opening;
+        if (now == null) {
             use.readLock().unlock();
             throw gone();
         }
+        return now;
     }
 
-    void leave() {
+    @Override
+    public void enter() {
+        acquire();
+    }
+
+    @Override
+    public void leave() {
         use.readLock().unlock();
     }
 
-    /** What every use after {@link #close} fails with. */
-    ClusterException gone() {
+    @Override
+    public ClusterException gone() {
         return new ClusterException(ErrorCode.UNAVAILABLE, "the datastore in " + folder + " was closed");
     }
 
-    /** Releases a cursor; nothing happens when the store is closed, which released it already. */
-    void forget(RocksCursor cursor) {
+    @Override
+    public void forget(RocksCursor cursor) {
         use.readLock().lock();
         try {
             if (cursors.remove(cursor)) {
@@ -425,36 +365,35 @@ final class RocksStore implements OpenDatastore {
 
     @Override
     public void close() {
-        compactor.cancel();
+        Opening running = opening;
+        if (running != null) {
+            running.compactor.cancel();
+        }
         use.writeLock().lock();
+        Opening last = opening;
         try {
-            if (closed) {
-                return;
+            if (last != null) {
+                last.writer.flushAll();
             }
-            closed = true;
-            cursors.forEach(RocksCursor::release);
-            cursors.clear();
-            flush();
-            handles.forEach(ColumnFamilyHandle::close);
-            db.closeE();
-        } catch (RocksDBException e) {
-            LOG.warn("closing the datastore in {} failed, it will recover when it is opened: {}", folder, e.toString());
+        } catch (RocksDBException | IOException e) {
+            LOG.warn("flushing the datastore in {} failed, its log is read again: {}", folder, e.toString());
         } finally {
+            if (last != null) {
+                release(last);
+            }
             use.writeLock().unlock();
         }
-        syncWrites.close();
-        laterWrites.close();
-        unloggedWrites.close();
-        tuning.close();
     }
 
-    /** Everything into files, so that the next opening has no log to read. */
-    private void flush() {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            db.syncWal();
-            db.flush(options, handles);
-        } catch (RocksDBException e) {
-            LOG.warn("flushing the datastore in {} failed, its log is read again: {}", folder, e.toString());
+    /** The caller holds the write lock. */
+    private void release(Opening last) {
+        opening = null;
+        cursors.forEach(RocksCursor::release);
+        cursors.clear();
+        try (last.writer) {
+            last.engine.close();
+        } catch (RocksDBException | IOException e) {
+            LOG.warn("closing the datastore in {} failed, it will recover when it is opened: {}", folder, e.toString());
         }
     }
 }

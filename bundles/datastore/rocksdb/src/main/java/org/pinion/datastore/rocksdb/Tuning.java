@@ -15,6 +15,8 @@ package org.pinion.datastore.rocksdb;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import java.util.Properties;
 import org.pinion.spi.datastore.Space;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
@@ -29,6 +31,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.WALRecoveryMode;
 
 /**
  * RocksDB's options for this load, measured on two cores with a heap of 256 MB. Owns the native objects behind them:
@@ -69,9 +72,10 @@ final class Tuning implements AutoCloseable {
      * @param diskBytes size of the disk; a small one has no room for logs that take theirs before it is needed
      */
     DBOptions database(long diskBytes) throws RocksDBException {
-        return own(new DBOptions())
+        return own(trackingLogs())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
+                .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setMaxOpenFiles(settings.maxOpenFiles())
                 .setMaxBackgroundJobs(2)
                 // records are small: to share them out among threads takes longer than to insert them
@@ -89,6 +93,16 @@ final class Tuning implements AutoCloseable {
                 .setMaxLogFileSize(MIB)
                 // it is what lets the engine go on by itself when a full disk has room again
                 .setSstFileManager(own(new SstFileManager(Env.getDefault())));
+    }
+
+    /**
+     * Options with which a missing log is noticed even if it is not the newest; Java has no setter for that. Every
+     * read-only opening needs it, too: without it the engine crashes on a manifest that tracks logs.
+     */
+    private static DBOptions trackingLogs() {
+        Properties options = new Properties();
+        options.setProperty("track_and_verify_wals_in_manifest", "true");
+        return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(options));
     }
 
     /** Options of a column family that is none of ours: the engine's {@code default}, or one of a later version. */

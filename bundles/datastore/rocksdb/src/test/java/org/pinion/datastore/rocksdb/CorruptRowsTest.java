@@ -21,7 +21,10 @@ import static org.pinion.itests.testkit.contract.ScanResult.value;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
 import org.pinion.spi.datastore.CorruptDataException;
@@ -123,6 +127,83 @@ class CorruptRowsTest {
         store.compact(Space.BLOCKS);
 
         assertThat(corruptOnGet(store, Space.BLOCKS, 1200, PACKED / 2)).isEmpty();
+    }
+
+    @Test
+    void theStoreKeepsWritingWhenACompactionMeetsACorruptTableAndSalvageRemovesIt() throws IOException {
+        put(IntStream.range(0, 300), INLINE);
+        flip(".*sst", INLINE, 50);
+        put(corruptOnGet(store, Space.BLOCKS, 300, INLINE).stream().mapToInt(i -> i), INLINE);
+        store.sync();
+        for (int i = 0; i < 3; i++) {
+            put(IntStream.of(0, 299), INLINE);
+            if (i == 2) {
+                store.write(new WriteBatch().put(Space.NODE, key(1), key(1)), Durability.LATER);
+            }
+            store.sync();
+        }
+        Await.until(
+                "the engine's own compaction has met the table",
+                Duration.ofSeconds(30),
+                () -> {
+                    put(IntStream.of(300), INLINE);
+                    return store.engine().damage().uncompacted().isEmpty() ? "not yet" : "";
+                },
+                () -> "");
+
+        store.compact(Space.BLOCKS);
+        assertThat(store.writeFailure()).isNull();
+        assertThat(store.engine().damage().describe()).contains(".sst", "[BLOCKS] cannot be compacted");
+        assertThat(store.get(Space.NODE, key(1))).isEqualTo(key(1));
+        assertThat(corruptOnGet(store, Space.BLOCKS, 301, INLINE)).isEmpty();
+
+        close();
+        assertThat(RocksSalvage.run(folder, Settings.DEFAULT))
+                .anyMatch(line -> line.startsWith("BLOCKS is incomplete"));
+        open();
+        store.compact(Space.BLOCKS);
+        assertThat(store.engine().damage().describe()).isNull();
+        assertThat(ScanResult.of(store, Space.BLOCKS).rows()).hasSizeGreaterThan(280);
+    }
+
+    @Test
+    void unloggedRowsSurviveTheReopeningAfterAFailedCompaction() throws IOException {
+        put(IntStream.range(0, 300), INLINE);
+        flip(".*sst", INLINE, 50);
+        put(IntStream.of(0, 299), INLINE);
+        AtomicInteger written = new AtomicInteger();
+        CompletableFuture<Void> compacting = CompletableFuture.runAsync(() -> store.compact(Space.BLOCKS));
+        while (!compacting.isDone()) {
+            int number = written.getAndIncrement();
+            store.write(new WriteBatch().put(Space.NODE, key(number), value(number, 8)), Durability.UNLOGGED);
+        }
+        compacting.join();
+
+        assertThat(store.engine().damage().uncompacted()).containsExactly(Space.BLOCKS);
+        assertThat(corruptOnGet(store, Space.NODE, written.get(), 8)).isEmpty();
+    }
+
+    @Test
+    void aCorruptBlobDelaysTheCompactionOfBlobsUntilItIsHealed() throws IOException {
+        int large = 1 << 20;
+        for (int i = 0; i < 24; i++) {
+            store.write(new WriteBatch().put(Space.BLOCKS, key(i), value(i, large)), Durability.LATER);
+        }
+        flip(".*blob", large, 3);
+        for (int i = 0; i < 24; i++) {
+            if (i % 10 != 3) {
+                store.write(new WriteBatch().delete(Space.BLOCKS, key(i)), Durability.LATER);
+            }
+        }
+
+        store.compact(Space.BLOCKS);
+        assertThat(store.engine().damage().describe()).contains("a corrupt value");
+        assertThat(ScanResult.of(store, Space.BLOCKS)).isEqualTo(new ScanResult(List.of(13, 23), List.of(3), 0));
+
+        put(IntStream.of(3), large);
+        store.compact(Space.BLOCKS);
+        assertThat(store.engine().damage().describe()).isNull();
+        assertThat(store.approximateBytes(Space.BLOCKS)).isLessThan(20L * large);
     }
 
     @Test

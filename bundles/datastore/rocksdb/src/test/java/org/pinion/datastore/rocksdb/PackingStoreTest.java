@@ -15,6 +15,7 @@ package org.pinion.datastore.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
@@ -245,6 +248,24 @@ class PackingStoreTest {
         assertThatThrownBy(() -> store.get(Space.BLOCKS, key(2)))
                 .hasMessageContainingAll(pack + " is damaged", "past its end");
         assertThat(store.get(Space.BLOCKS, key(1))).isEqualTo(block(1));
+    }
+
+    @Test
+    void deletingAndCompactingFreesADiskThatIsFullOfPacks(@TempDir Path place) {
+        Optional<SmallDisk> mounted = SmallDisk.mount(place, 100);
+        assumeTrue(mounted.isPresent());
+        try (SmallDisk disk = mounted.get()) {
+            store.close();
+            store = PackingStore.open(disk.folder().resolve("store"), Settings.DEFAULT, Runnable::run);
+            assertThatThrownBy(() -> put(0, 400)).hasMessageStartingWith("disk full");
+            assertThat(store.writeFailure()).as("deletes still work").isNull();
+
+            remove(IntStream.range(0, 400).filter(i -> i % 4 != 0));
+            store.compact(Space.BLOCKS);
+
+            assertThat(disk.free()).isGreaterThan(60L << 20);
+            store.close();
+        }
     }
 
     @Test

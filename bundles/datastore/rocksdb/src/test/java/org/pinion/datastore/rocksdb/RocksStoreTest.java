@@ -27,6 +27,9 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.DatastoreContract;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestFolder;
@@ -38,6 +41,7 @@ import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
@@ -107,6 +111,30 @@ class RocksStoreTest extends DatastoreContract {
             assertThat(recovered.contains(Space.BLOCKS, key(2))).isFalse();
             assertThat(recovered.get(Space.NODE, key(3))).containsExactly(9);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSyncDuringTheFlushOfAnotherWaitsForIt(boolean patient) throws IOException {
+        Path where = folder.resolve("store");
+        for (int i = 0; i < 1_500; i++) {
+            store.write(new WriteBatch().put(Space.BLOCKS, key(i >> 8, i), new byte[8_000]), Durability.UNLOGGED);
+        }
+        Path manifest = DiskFaults.largest(where, "MANIFEST.*");
+        long before = Files.size(manifest);
+        CompletableFuture<Void> first = CompletableFuture.runAsync(store::sync);
+        while (!first.isDone() && StoreFolder.list(where, ".*blob").isEmpty()) {
+            Thread.onSpinWait();
+        }
+
+        if (patient) {
+            store.sync(Duration.ZERO);
+        } else {
+            store.sync();
+        }
+
+        assertThat(Files.size(manifest)).as("the flush is recorded").isGreaterThan(before);
+        first.join();
     }
 
     @Test

@@ -1,0 +1,59 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.service;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.spi.datastore.Salvageable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParentCommand;
+
+/** Makes the damaged datastore of a stopped peer usable again. */
+@Command(
+        name = "salvage",
+        header = "Makes a damaged datastore usable again with the data that is still readable",
+        description = {
+            "For a peer that refuses to start with its datastore, or reports datastore-corrupt. Deletes nothing: if the",
+            "store has to be rewritten, which needs free space for a copy without packs/, the old files stay in a",
+            "subfolder. Then runs \"state verify --blocks\", so that the peer fetches lost blocks after its next start."
+        })
+final class SalvageCommand implements Callable<Integer> {
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init")
+    private ServiceCommand program;
+
+    @Override
+    public Integer call() throws IOException {
+        PrintStream out = program.surroundings.out();
+        StoppedPeer.withFactory(
+                program.surroundings,
+                ServiceCommand.NAME,
+                program.folder(),
+                Map.of(),
+                "salvaging",
+                (files, factory, section) -> {
+                    if (!(factory instanceof Salvageable store)) {
+                        throw new CommandFailed("salvaging: the datastore " + factory.name() + " does not support it");
+                    }
+                    List<String> report = store.salvage(section.folder(), section.settings());
+                    (report.isEmpty() ? List.of("the datastore needs no salvage") : report).forEach(out::println);
+                });
+        return Main.run(program.surroundings, "--config", program.folder().toString(), "state", "verify", "--blocks");
+    }
+}
