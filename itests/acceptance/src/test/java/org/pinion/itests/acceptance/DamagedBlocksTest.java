@@ -185,7 +185,7 @@ class DamagedBlocksTest {
     /** A collection that removes a block ends with a compaction, which writes all blocks to their files. */
     private static void flushMemtables() throws Exception {
         String garbage = upload("block/put", random(0, 100)).replaceAll("(?s).*\"Key\":\"(\\w+)\".*", "$1");
-        assertThat(rpc("repo/gc")).contains(garbage);
+        assertThat(rpc("repo/gc?stream-errors=true")).contains(garbage).doesNotContain("Error");
     }
 
     private static void awaitRepair(String cid) {

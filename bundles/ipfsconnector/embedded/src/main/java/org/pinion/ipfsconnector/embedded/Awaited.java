@@ -195,13 +195,12 @@ final class Awaited {
     void expire() {
         try (Cursor<Row> rows = rows()) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                holds(row);
+                removeIfExpired(row);
             }
         }
     }
 
-    /** Whether a block with that row is still held; else the row is removed. */
-    boolean holds(Row row) {
+    private void removeIfExpired(Row row) {
         gate.lock();
         try {
             long now = nanoTime.getAsLong();
@@ -209,13 +208,12 @@ final class Awaited {
                 givenUp = adds.remove(0).upTo();
             }
             if (ByteBuffer.wrap(row.value()).getLong() > givenUp) {
-                return true;
+                return;
             }
         } finally {
             gate.unlock();
         }
         Multihash hash = NodeRows.hashOf(row.key());
         letGo(List.of(Cid.v1(Cid.RAW, hash)), givenUp);
-        return false;
     }
 }

@@ -13,7 +13,6 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoStat;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -82,37 +80,15 @@ final class Blockstore {
         reader = new BlockReader(datastore, damage, gate, () -> unsettled);
         holds = new Holds(datastore, gate);
         awaited = new Awaited(datastore, nanoTime, gate);
-        loadCounts();
+        StoredTotals totals = StoredTotals.load(datastore);
+        bytes = totals.bytes();
+        blocks = totals.blocks();
         datastore.write(
                 new WriteBatch()
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
                 Durability.LATER);
         dropUnsettled();
-    }
-
-    private void loadCounts() {
-        try {
-            byte[] stat = datastore.get(Space.NODE, NodeRows.STAT);
-            if (stat != null) {
-                ByteBuffer in = ByteBuffer.wrap(stat);
-                bytes = in.getLong();
-                blocks = in.getLong();
-            }
-        } catch (CorruptDataException corrupt) {
-            recount(NodeRows.BLOCK);
-            recount(NodeRows.UNSETTLED);
-        }
-    }
-
-    private void recount(byte prefix) {
-        try (Cursor<Entry> all =
-                ReadableRows.of(datastore, NodeRows.from(prefix), row -> NodeRows.entry(row.value()))) {
-            for (Entry entry = all.next(); entry != null; entry = all.next()) {
-                bytes += entry.bytes();
-                blocks++;
-            }
-        }
     }
 
     /** Removes blocks that a crash came before: no pin needs them, and they may be here or not. */

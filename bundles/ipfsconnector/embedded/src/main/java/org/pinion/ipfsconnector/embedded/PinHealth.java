@@ -172,7 +172,7 @@ final class PinHealth {
                     "ipfs-pins-unreadable",
                     UNREADABLE_PINS
                             + ", so garbage collection removes nothing; check this disk. If \"recover\" does not"
-                            + " end this, stop the peer and run \"ipfs-cluster-service datastore salvage\"",
+                            + " end this, stop the peer and run \"ipfs-cluster-service salvage\"",
                     since));
         }
         return all;
