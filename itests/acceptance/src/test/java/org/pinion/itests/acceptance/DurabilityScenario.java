@@ -1,0 +1,300 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestPeer;
+
+/** The steps of {@link DurabilityTest}, and what is checked after each. Garbage is collected throughout. */
+final class DurabilityScenario implements AutoCloseable {
+    private static final int MAX_CONTENTS = 8;
+    /** Two holders can be paused without costing five peers their quorum. */
+    private static final int MAX_PAUSED = 2;
+
+    private final ContentCluster cluster;
+    private final boolean raft;
+    private final Random random;
+    private final Path export;
+    private final List<Content> contents = new ArrayList<>();
+    /** How many complete copies each pin had before the step. */
+    private final Map<Content, Integer> copies = new HashMap<>();
+
+    private final List<String> history = new ArrayList<>();
+    private final ScheduledExecutorService collector = Executors.newSingleThreadScheduledExecutor();
+    private List<Content> exported = List.of();
+
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    DurabilityScenario(ContentCluster cluster, boolean raft, Random random, Path folder) {
+        this.cluster = cluster;
+        this.raft = raft;
+        this.random = random;
+        export = folder.resolve("export.jsonl");
+        collector.scheduleWithFixedDelay(this::collectSomewhere, 0, 200, TimeUnit.MILLISECONDS);
+    }
+
+    private void collectSomewhere() {
+        List<TestPeer> peers = cluster.peers();
+        try {
+            cluster.rpc(peers.get(ThreadLocalRandom.current().nextInt(peers.size())), "repo/gc");
+        } catch (IOException down) {
+            // A step has stopped this peer.
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Exports the pin set, runs the other steps in a random order, and imports the export again. */
+    void runEveryStepOnce() throws Exception {
+        run("add", () -> add(1));
+        run("add", () -> add(2));
+        any(cluster.peers()).ctl("state", "export", "--file", export.toString()).expectSuccess();
+        exported = List.copyOf(contents);
+        List<Map.Entry<String, Step>> steps = new ArrayList<>(List.of(
+                Map.entry("add", () -> add(1 + random.nextInt(3))),
+                Map.entry("change replication", this::changeReplication),
+                Map.entry("pause holders", this::pauseHolders),
+                Map.entry("kill a peer", this::kill),
+                Map.entry("replace a peer", this::replacePeer),
+                Map.entry("corrupt a copy", this::corrupt)));
+        Collections.shuffle(steps, random);
+        for (Map.Entry<String, Step> step : steps) {
+            run(step.getKey(), step.getValue());
+        }
+        run("import an old export", this::importOldExport);
+        while (contents.size() > MAX_CONTENTS - 3) {
+            any(cluster.peers()).ctl("pin", "rm", contents.remove(0).cid()).expectSuccess();
+        }
+    }
+
+    private void run(String name, Step step) throws Exception {
+        history.add(name);
+        long began = System.nanoTime();
+        step.run();
+        checkNoCopyWasDeleted();
+        cluster.awaitHealthy();
+        contents.forEach(cluster::awaitReplicated);
+        for (Content content : contents) {
+            copies.put(content, required(content));
+        }
+        checkNoCopyWasDeleted();
+        System.out.println(
+                "  " + name + ": " + Duration.ofNanos(System.nanoTime() - began).toMillis() + " ms");
+    }
+
+    /** Guarantee 1, and guarantee 2 as far as reading finds the damage. */
+    private void checkNoCopyWasDeleted() throws Exception {
+        cluster.collectGarbage();
+        for (Content content : contents) {
+            int expected = Math.min(copies.get(content), required(content));
+            Set<TestPeer> holders = new HashSet<>(cluster.holders(content));
+            if (holders.size() < expected) {
+                // Peers are read one by one, so a copy can move from an unread peer to one that was read.
+                holders.addAll(cluster.holders(content));
+            }
+            assertThat(holders.size())
+                    .as(() -> "complete copies of " + content + " after " + history + "\n" + cluster.logs())
+                    .isGreaterThanOrEqualTo(expected);
+        }
+    }
+
+    /** The lowest minimum that any peer knows, since a change takes a moment to reach all of them. */
+    private int required(Content content) throws Exception {
+        int required = Integer.MAX_VALUE;
+        for (TestPeer peer : cluster.peers()) {
+            required = Math.min(
+                    required,
+                    ContentCluster.pin(peer, content)
+                            .path("replication_factor_min")
+                            .asInt(1));
+        }
+        return required;
+    }
+
+    private Content add(int replication) throws IOException {
+        Content content = cluster.add(any(cluster.peers()), random, 300_000 + random.nextInt(900_000), replication);
+        contents.add(content);
+        copies.put(content, 1);
+        return content;
+    }
+
+    private void changeReplication() {
+        String replication = Integer.toString(1 + random.nextInt(3));
+        String[] command = {
+            "pin",
+            "add",
+            "--no-status",
+            "--rmin",
+            replication,
+            "--rmax",
+            replication,
+            "--allocations",
+            any(cluster.peers()).id(),
+            any(contents).cid()
+        };
+        TestPeer through = any(cluster.peers());
+        cluster.await("the replication is changed", () -> failure(through.ctl(command)));
+    }
+
+    /** Pauses all holders of a pin until the others have allocated it again, to peers that cannot fetch it. */
+    private void pauseHolders() throws Exception {
+        Content content = anyWith(count -> count <= MAX_PAUSED, 1);
+        List<String> allocated = ContentCluster.allocations(cluster.peer(0), content);
+        List<TestPeer> paused =
+                allocatedPeers(allocated).stream().limit(MAX_PAUSED).toList();
+        TestPeer witness = cluster.peers().stream()
+                .filter(peer -> !paused.contains(peer))
+                .findFirst()
+                .orElseThrow();
+        paused.forEach(peer -> Program.signal("STOP", peer.pid()));
+        try {
+            cluster.await(
+                    content + " is allocated again",
+                    () -> ContentCluster.allocations(witness, content).equals(allocated) ? "not yet" : "");
+        } finally {
+            paused.forEach(peer -> Program.signal("CONT", peer.pid()));
+        }
+    }
+
+    /** Kills a holder right after an add was acknowledged. */
+    private void kill() throws Exception {
+        TestPeer victim = any(cluster.peers());
+        Content content = cluster.add(victim, random, 400_000, 1, victim);
+        victim.kill();
+        victim.start();
+        contents.add(content);
+        copies.put(content, 1);
+    }
+
+    /** Removes the only holder of some content, throws its disk away, and starts a new peer. */
+    private void replacePeer() throws Exception {
+        Content content = anyWith(count -> count == 1, 1);
+        TestPeer leaving = allocatedPeers(ContentCluster.allocations(cluster.peer(0), content))
+                .get(0);
+        TestPeer through =
+                any(cluster.peers().stream().filter(peer -> peer != leaving).toList());
+        Program.Result removed = through.ctl("peers", "rm", leaving.id());
+        if (raft) {
+            removed.expectSuccess();
+        } else {
+            assertThat(removed.out()).contains("cannot remove peers");
+        }
+        cluster.discard(leaving);
+        checkNoCopyWasDeleted();
+        cluster.join();
+    }
+
+    /** Guarantee 2: once a peer has read its damaged copy, it reports {@code pinned} only with a complete one. */
+    private void corrupt() throws Exception {
+        Content content = anyWith(count -> count >= 2, 2);
+        TestPeer victim = any(allocatedPeers(ContentCluster.allocations(cluster.peer(0), content)));
+        victim.stop();
+        assertThat(flipBit(victim.folder(), Arrays.copyOfRange(content.bytes(), 1000, 1032)))
+                .as("files damaged")
+                .isPositive();
+        victim.start();
+        copies.merge(content, -1, Integer::sum);
+        if (!cluster.hasCopy(victim, content)
+                && ContentCluster.status(victim, content).equals("pinned")) {
+            assertThat(cluster.hasCopy(victim, content))
+                    .as(() -> "the copy that " + victim.name() + " reports as pinned is complete\n" + victim.log())
+                    .isTrue();
+        }
+    }
+
+    /** Flips a bit wherever the store has these bytes; returns in how many files. */
+    private static int flipBit(Path folder, byte[] bytes) throws IOException {
+        String wanted = new String(bytes, StandardCharsets.ISO_8859_1);
+        int damaged = 0;
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path file : all.filter(path -> path.toString().matches(".*(\\.blob|/packs/.+)"))
+                    .toList()) {
+                byte[] stored = Files.readAllBytes(file);
+                int at = new String(stored, StandardCharsets.ISO_8859_1).indexOf(wanted);
+                if (at >= 0) {
+                    stored[at] ^= 1;
+                    Files.write(file, stored);
+                    damaged++;
+                }
+            }
+        }
+        return damaged;
+    }
+
+    private void importOldExport() {
+        TestPeer through = any(cluster.peers());
+        if (random.nextBoolean()) {
+            through.ctl("state", "import", export.toString()).expectSuccess();
+        } else {
+            through.ctl("state", "import", "--replace", export.toString()).expectSuccess();
+            contents.retainAll(exported);
+        }
+    }
+
+    /** Some content with a number of copies that suits; it is added if there is none. */
+    private Content anyWith(IntPredicate suits, int replication) throws IOException {
+        List<Content> found = contents.stream()
+                .filter(content -> suits.test(copies.get(content)))
+                .toList();
+        if (!found.isEmpty()) {
+            return any(found);
+        }
+        Content added = add(replication);
+        cluster.awaitReplicated(added);
+        copies.put(added, replication);
+        return added;
+    }
+
+    private List<TestPeer> allocatedPeers(List<String> ids) {
+        return cluster.peers().stream().filter(peer -> ids.contains(peer.id())).toList();
+    }
+
+    private static String failure(Program.Result result) {
+        return result.exitCode() == 0 ? "" : result.out() + result.err();
+    }
+
+    private <T> T any(List<T> some) {
+        return some.get(random.nextInt(some.size()));
+    }
+
+    @Override
+    public void close() {
+        collector.shutdownNow();
+    }
+}
