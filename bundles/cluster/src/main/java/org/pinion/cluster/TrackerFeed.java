@@ -32,6 +32,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
@@ -39,6 +40,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.UnpinHolds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +62,7 @@ public final class TrackerFeed implements PinsetListener {
     private final List<Fed> trackers = new CopyOnWriteArrayList<>();
     private final Parts parts;
     private final Part<PinState> state;
+    private final Part<Datastore> store;
 
     /** A tracker that is fed. What it gets of the pin set and of changes must not cross: its lock is held for each pin. */
     private static final class Fed {
@@ -96,6 +99,7 @@ public final class TrackerFeed implements PinsetListener {
         lane = executors.lane("cluster.feed", MAX_TASKS);
         parts = new Parts(context);
         state = parts.of(PinState.class);
+        store = parts.of(Datastore.class);
         state.listen(this::feedAll);
     }
 
@@ -141,7 +145,15 @@ public final class TrackerFeed implements PinsetListener {
 
     @Override
     public void unpinned(Pin pin) {
-        trackers.forEach(fed -> fed.give(tracker -> tracker.untrack(pin)));
+        if (!trackers.isEmpty() && !isHeld(pin)) {
+            trackers.forEach(fed -> fed.give(tracker -> tracker.untrack(pin)));
+        }
+    }
+
+    /** Whether the pin left the pin set without an unpin. Trackers that are fed know nothing of {@link UnpinHolds}. */
+    private boolean isHeld(Pin pin) {
+        Datastore there = store.now();
+        return there != null && UnpinHolds.of(there, pin.cid()) != UnpinHolds.Hold.NONE;
     }
 
     private void later(Duration delay, Fed fed, PinState pins, @Nullable Cid after) {

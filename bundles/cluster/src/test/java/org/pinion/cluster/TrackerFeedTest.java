@@ -28,8 +28,11 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.UnpinHolds;
 
 class TrackerFeedTest {
     private static final Map<String, Object> PLAIN = Map.of("objectClass", new String[] {PinTracker.class.getName()});
@@ -67,6 +70,21 @@ class TrackerFeedTest {
         feed.unpinned(everywhere(1));
 
         assertThat(got).containsExactly("+1", "+2", "+3", "-1");
+    }
+
+    @Test
+    void aPinThatLeftThePinSetWithoutAnUnpinIsNotUntracked() {
+        Datastore store = new TrackerFakes.Store();
+        WriteBatch batch = new WriteBatch();
+        UnpinHolds.keep(batch, everywhere(1).cid());
+        store.write(batch, Datastore.Durability.LATER);
+        services.put(Datastore.class, store);
+        feed.addTracker(tracker, PLAIN);
+
+        feed.unpinned(everywhere(1));
+        feed.unpinned(everywhere(2));
+
+        assertThat(got).containsExactly("-2");
     }
 
     @Test

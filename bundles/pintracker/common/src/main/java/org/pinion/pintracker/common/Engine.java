@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -47,8 +48,6 @@ import org.slf4j.LoggerFactory;
 final class Engine {
     /** Tasks in the lane besides the ends of operations. */
     private static final int MAX_OTHERS = 4_096;
-    /** The reference has one worker for unpins; more keep unpins of remote pins from holding up the others. */
-    private static final int CONCURRENT_UNPINS = 4;
     /** Below so many operations a catch-up goes on. */
     private static final int ROOM = 4_096;
 
@@ -64,6 +63,7 @@ final class Engine {
     private final Results results;
     private final Operations operations;
     private final Pinning pinning;
+    private final Unpinning unpinning;
     private final Retries retries;
     private final Retention retention;
     private final FailureLog failures;
@@ -75,7 +75,6 @@ final class Engine {
     /** Pins that the catch-up still has to bring, as far as is known. */
     private final AtomicInteger left = new AtomicInteger();
 
-    private int unpinning;
     private @Nullable Runnable waitsForRoom;
 
     /**
@@ -108,7 +107,7 @@ final class Engine {
         log = LoggerFactory.getLogger("org.pinion." + means.name);
         problems = new QueueProblems(executors);
         heard = new HeardWork(executors, means.name);
-        lane = executors.lane(means.name, MAX_OTHERS + TrackerSettings.MOST_CONCURRENT_PINS + CONCURRENT_UNPINS);
+        lane = executors.lane(means.name, MAX_OTHERS + TrackerSettings.MOST_CONCURRENT_PINS + Unpinning.CONCURRENT);
         clock = executors.clock();
         rows = means.rows;
         duty = means.duty;
@@ -144,6 +143,18 @@ final class Engine {
                 means.replicas,
                 intake::takenUp,
                 this::release));
+        unpinning = new Unpinning(new Unpinning.Means(
+                clock,
+                operations,
+                results,
+                rows,
+                means.store,
+                retention,
+                failures,
+                this::failed,
+                () -> full("unpin"),
+                workLeft,
+                this::run));
         pinning = new Pinning(new Pinning.Means(
                 lane,
                 clock,
@@ -264,7 +275,7 @@ final class Engine {
         }
         retention.forget(pin.cid());
         if (gone) {
-            unpinNow(pin.cid(), Operation.Kind.UNPIN, null);
+            unpinning.removed(pin.cid(), null);
         } else if (duty.isElsewhere(pin) && isUnknown(pin.cid())) {
             results.tell(pin.cid(), TrackerStatus.REMOTE, 0); // nothing to undo
             return;
@@ -281,33 +292,14 @@ final class Engine {
 
     private void trackNow(Pin pin) {
         if (duty.isElsewhere(pin)) {
-            allocatedElsewhere(pin);
+            unpinning.allocatedElsewhere(pin);
         } else {
             pinNow(pin, rows.get(pin.cid()), true);
         }
     }
 
-    /** Returns whether an unpin was queued at once. */
-    private boolean allocatedElsewhere(Pin pin) {
-        Cid cid = pin.cid();
-        TrackRow row = rows.get(cid);
-        if (pin.isEverywhere()) {
-            return unpinNow(cid, Operation.Kind.REMOTE, row); // beyond a follower's share
-        }
-        boolean interrupted = operations.cancel(cid);
-        // An interrupted operation may have left a pin on the node; a failed pin is no longer this peer's error.
-        if (row == null ? interrupted : row.phase() == TrackRow.Phase.PIN_ERROR) {
-            row = TrackRow.lost(clock.millis());
-            rows.put(cid, row);
-        }
-        if (row == null || retention.retain(cid)) {
-            results.tell(cid, TrackerStatus.REMOTE, 0);
-        }
-        return false;
-    }
-
     private void release(Cid cid) {
-        unpinNow(cid, Operation.Kind.REMOTE, rows.get(cid));
+        unpinning.released(cid);
         dispatch();
     }
 
@@ -333,19 +325,6 @@ final class Engine {
         }
         left.incrementAndGet();
         workLeft.run();
-    }
-
-    private boolean unpinNow(Cid cid, Operation.Kind kind, @Nullable TrackRow row) {
-        int attempts = row != null && row.phase() == TrackRow.Phase.UNPIN_ERROR ? row.attempts() : 0;
-        Operations.Outcome outcome = operations.unpin(cid, kind, attempts, clock.instant());
-        if (outcome == Operations.Outcome.FULL) {
-            failed(cid, row(TrackRow.Phase.UNPIN_ERROR, attempts, false, full("unpin")));
-        } else if (outcome == Operations.Outcome.QUEUED && kind == Operation.Kind.UNPIN) {
-            results.tell(cid, TrackerStatus.UNPIN_QUEUED, attempts);
-        } else if (outcome == Operations.Outcome.LEFT && rows.get(cid) != null) {
-            workLeft.run(); // found by its row
-        }
-        return outcome == Operations.Outcome.QUEUED || outcome == Operations.Outcome.LEFT;
     }
 
     private String full(String what) {
@@ -419,8 +398,9 @@ final class Engine {
         return switch (TrackRules.todo(new Tracked(cid, pin, row), duty)) {
             case NOTHING -> false;
             case PIN -> pin != null && pinAgain(pin, row, asked);
-            case UNPIN -> unpinNow(cid, Operation.Kind.UNPIN, row);
-            case UNPIN_REMOTE -> pin != null && allocatedElsewhere(pin);
+            // a pin that cannot be decoded is still in the pin set
+            case UNPIN -> !pins.contains(cid) && unpinning.removed(cid, row);
+            case UNPIN_REMOTE -> pin != null && unpinning.allocatedElsewhere(pin);
         };
     }
 
@@ -448,17 +428,7 @@ final class Engine {
         }
         if (node != null && pins != null && rows.isThere()) {
             pinning.dispatch(node, pins);
-            while (unpinning < CONCURRENT_UNPINS) {
-                Operation operation = operations.nextUnpin(clock.instant());
-                if (operation == null) {
-                    break;
-                }
-                unpinning++;
-                if (operation.kind() == Operation.Kind.UNPIN) {
-                    results.tell(operation.cid(), TrackerStatus.UNPINNING, operation.attempts());
-                }
-                run(operation, () -> node.unpin(operation.cid()), failure -> unpinEnded(operation, failure));
-            }
+            unpinning.dispatch(node);
         }
         Runnable waiting = waitsForRoom;
         if (waiting != null && operations.size() < ROOM) {
@@ -472,12 +442,7 @@ final class Engine {
         run(operation, () -> node.pin(pin), failure -> pinEnded(operation, pin, failure));
     }
 
-    /** What happens with the end of an operation; null = it succeeded. */
-    private interface End {
-        void accept(@Nullable Throwable failure);
-    }
-
-    private void run(Operation operation, Supplier<CompletableFuture<Void>> work, End end) {
+    private void run(Operation operation, Supplier<CompletableFuture<Void>> work, Consumer<@Nullable Throwable> end) {
         CompletableFuture<Void> future = heard.begin(operation, work);
         operation.work(future);
         future.whenComplete((nothing, failure) -> lane.execute(() -> {
@@ -508,22 +473,5 @@ final class Engine {
         if (now != null && now.maxDepth() != pin.maxDepth()) {
             trackNow(now); // it was changed while the old form was being pinned
         }
-    }
-
-    private void unpinEnded(Operation operation, @Nullable Throwable failure) {
-        unpinning--;
-        Cid cid = operation.cid();
-        if (!operation.equals(operations.get(cid))) {
-            return;
-        }
-        if (failure == null) {
-            boolean remote = operation.kind() == Operation.Kind.REMOTE;
-            results.forget(cid, remote ? TrackerStatus.REMOTE : TrackerStatus.UNPINNED);
-        } else {
-            String text = PinErrors.text(failure);
-            failures.failed("unpinning", cid, operation.attempts(), text);
-            failed(cid, row(TrackRow.Phase.UNPIN_ERROR, operation.attempts(), false, text));
-        }
-        operations.end(operation);
     }
 }

@@ -1,0 +1,169 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common;
+
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.state.UnpinHolds;
+
+/** Decides whether a CID may be unpinned now, and runs the unpins on the IPFS node. In the tracker's lane. */
+final class Unpinning {
+    /** The reference has one worker for unpins; more keep unpins of remote pins from holding up the others. */
+    static final int CONCURRENT = 4;
+
+    private final Means means;
+    private final Operations operations;
+    private final Results results;
+    private final TrackRows rows;
+    private int running;
+
+    /**
+     * What it works with.
+     *
+     * @param clock the time
+     * @param operations what waits
+     * @param results records and reports statuses
+     * @param rows the tracker's rows
+     * @param store has the holds of pins that left the pin set
+     * @param retention keeps copies that are allocated elsewhere
+     * @param failures logs failed unpins
+     * @param failed records a failure and plans the retry
+     * @param queueFull the error of an unpin that does not fit into the queue
+     * @param workLeft called when an unpin did not fit into memory and has to be brought again
+     * @param runner runs an operation
+     */
+    record Means(
+            InstantSource clock,
+            Operations operations,
+            Results results,
+            TrackRows rows,
+            Part<Datastore> store,
+            Retention retention,
+            FailureLog failures,
+            BiConsumer<Cid, TrackRow> failed,
+            Supplier<String> queueFull,
+            Runnable workLeft,
+            Runner runner) {}
+
+    /** Runs an operation on the IPFS node. */
+    @FunctionalInterface
+    interface Runner {
+        /** Calls {@code end} in the lane, with the failure or null. */
+        void run(Operation operation, Supplier<CompletableFuture<Void>> work, Consumer<@Nullable Throwable> end);
+    }
+
+    Unpinning(Means means) {
+        this.means = means;
+        operations = means.operations;
+        results = means.results;
+        rows = means.rows;
+    }
+
+    /** A CID is not in the pin set. Returns whether an unpin was queued. */
+    boolean removed(Cid cid, @Nullable TrackRow row) {
+        Datastore store = means.store.now();
+        // Without a datastore the next catch-up decides.
+        UnpinHolds.Hold hold = store == null ? UnpinHolds.Hold.DEFERRED : UnpinHolds.of(store, cid);
+        if (hold == UnpinHolds.Hold.KEPT) {
+            operations.cancel(cid);
+            results.forget(cid, TrackerStatus.UNPINNED);
+        }
+        return hold == UnpinHolds.Hold.NONE && queue(cid, Operation.Kind.UNPIN, row);
+    }
+
+    /** A pin is for other peers. Returns whether an unpin was queued at once. */
+    boolean allocatedElsewhere(Pin pin) {
+        Cid cid = pin.cid();
+        TrackRow row = rows.get(cid);
+        if (pin.isEverywhere()) {
+            return queue(cid, Operation.Kind.REMOTE, row); // beyond a follower's share
+        }
+        boolean interrupted = operations.cancel(cid);
+        // An interrupted operation may have left a pin on the node; a failed pin is no longer this peer's error.
+        if (row == null ? interrupted : row.phase() == TrackRow.Phase.PIN_ERROR) {
+            row = TrackRow.lost(means.clock.millis());
+            rows.put(cid, row);
+        }
+        if (row == null || means.retention.retain(cid)) {
+            results.tell(cid, TrackerStatus.REMOTE, 0);
+        }
+        return false;
+    }
+
+    /** A retained copy is replicated. */
+    void released(Cid cid) {
+        queue(cid, Operation.Kind.REMOTE, rows.get(cid));
+    }
+
+    private boolean queue(Cid cid, Operation.Kind kind, @Nullable TrackRow row) {
+        int attempts = row != null && row.phase() == TrackRow.Phase.UNPIN_ERROR ? row.attempts() : 0;
+        Operations.Outcome outcome = operations.unpin(cid, kind, attempts, means.clock.instant());
+        if (outcome == Operations.Outcome.FULL) {
+            failed(cid, attempts, means.queueFull.get());
+        } else if (outcome == Operations.Outcome.QUEUED && kind == Operation.Kind.UNPIN) {
+            results.tell(cid, TrackerStatus.UNPIN_QUEUED, attempts);
+        } else if (outcome == Operations.Outcome.LEFT && rows.get(cid) != null) {
+            means.workLeft.run(); // found by its row
+        }
+        return outcome == Operations.Outcome.QUEUED || outcome == Operations.Outcome.LEFT;
+    }
+
+    /** Starts as many queued unpins as may run. */
+    void dispatch(IpfsConnector node) {
+        while (running < CONCURRENT) {
+            Operation operation = operations.nextUnpin(means.clock.instant());
+            if (operation == null) {
+                return;
+            }
+            running++;
+            if (operation.kind() == Operation.Kind.UNPIN) {
+                results.tell(operation.cid(), TrackerStatus.UNPINNING, operation.attempts());
+            }
+            means.runner.run(operation, () -> node.unpin(operation.cid()), failure -> ended(operation, failure));
+        }
+    }
+
+    private void ended(Operation operation, @Nullable Throwable failure) {
+        running--;
+        Cid cid = operation.cid();
+        if (!operation.equals(operations.get(cid))) {
+            return;
+        }
+        if (failure == null) {
+            boolean remote = operation.kind() == Operation.Kind.REMOTE;
+            results.forget(cid, remote ? TrackerStatus.REMOTE : TrackerStatus.UNPINNED);
+        } else {
+            String text = PinErrors.text(failure);
+            means.failures.failed("unpinning", cid, operation.attempts(), text);
+            failed(cid, operation.attempts(), text);
+        }
+        operations.end(operation);
+    }
+
+    private void failed(Cid cid, int attempts, String error) {
+        means.failed.accept(
+                cid, new TrackRow(TrackRow.Phase.UNPIN_ERROR, attempts, false, means.clock.millis(), error));
+    }
+}
