@@ -22,15 +22,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -89,7 +84,6 @@ import org.slf4j.LoggerFactory;
 public final class RaftConsensus implements Consensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration LOOK = Duration.ofSeconds(5);
-    private static final Duration LEAVING = Duration.ofSeconds(10);
 
     private final BundleContext context;
     private final PeerId self;
@@ -108,8 +102,6 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     private final Part<ClusterConfig> cluster;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean closed;
-    /** Whether to leave at the end; whoever knows may be away then. */
-    private volatile boolean leaves;
     /** What {@link #node} works with; in the lane. */
     private @Nullable Storage storage;
 
@@ -179,7 +171,6 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         PinStateWriter changes = writer.now();
         PinCodec form = codec.now();
         ClusterConfig config = cluster.now();
-        leaves = config == null ? leaves : config.settings().leaveOnShutdown();
         Storage now = store == null || state == null || changes == null || form == null || config == null
                 ? null
                 : new Storage(store, state, changes, form);
@@ -312,38 +303,11 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     /** Hands leadership over, and ends. The data of a peer that was removed become a backup. */
     @Deactivate
     public void close() {
-        leave();
         closed = true;
         lane.executeAlways(this::closeNode);
         lane.close(Duration.ofSeconds(20));
         parts.close();
         ready.completeExceptionally(new ClusterException(ErrorCode.UNAVAILABLE, "the consensus component was stopped"));
-    }
-
-    /**
-     * Leaves the cluster when the process ends, if that is configured. Here and not in who asks for it in general: the framework
-     * stops components by who uses whom, not by start level, and this one is often first.
-     */
-    private void leave() {
-        RaftNode running = node;
-        if (running == null
-                || !leaves
-                || !ready.isDone()
-                || context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() != Bundle.STOPPING) {
-            return;
-        }
-        LOG.info("leaving the cluster. This may take some seconds");
-        try {
-            running.members().remove(self).get(LEAVING.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.error(
-                    "this peer is still a member, remove it at another one: {}",
-                    e instanceof TimeoutException
-                            ? "no answer within " + LEAVING.toSeconds() + " s"
-                            : ClusterException.of(e).getMessage());
-        }
     }
 
     private void closeNode() {
