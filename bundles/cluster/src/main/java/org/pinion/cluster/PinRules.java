@@ -63,11 +63,7 @@ final class PinRules {
             throw refused("cannot repin CID with different tracking method, clear state with pin rm to proceed. New: "
                     + pin.type().text() + ". Was: " + existing.type().text());
         }
-        boolean wasRecursive = PinMode.ofDepth(existing.maxDepth()) == PinMode.RECURSIVE;
-        if (wasRecursive && pin.type() == PinType.DATA && pin.options().mode() == PinMode.DIRECT) {
-            throw refused("cannot repin a CID which is already pinned in recursive mode (new pin is pinned as direct)."
-                    + " Unpin it first.");
-        }
+        checkStaysRecursive(pin, existing);
         switch (pin.type()) {
             case DATA -> check(pin.reference() == null, "data pins should not reference other pins");
             case SHARD -> check(pin.maxDepth() == 1, "shard pins have depth 1");
@@ -81,6 +77,21 @@ final class PinRules {
                         "meta pins have no allocations and refer to a cluster DAG");
             case BAD -> throw refused("unrecognized pin type");
         }
+    }
+
+    /** Refuses to replace a recursive pin by a direct one. */
+    static void checkStaysRecursive(Pin pin, @Nullable Pin existing) {
+        if (existing != null && makesDirect(pin, existing)) {
+            throw refused("cannot repin a CID which is already pinned in recursive mode (new pin is pinned as direct)."
+                    + " Unpin it first.");
+        }
+    }
+
+    /** Whether a direct pin would replace a recursive one. */
+    static boolean makesDirect(Pin pin, Pin existing) {
+        return PinMode.ofDepth(existing.maxDepth()) == PinMode.RECURSIVE
+                && pin.type() == PinType.DATA
+                && (pin.options().mode() == PinMode.DIRECT || pin.maxDepth() == 0);
     }
 
     /** What replaces {@code source}: the same pin for other content. */

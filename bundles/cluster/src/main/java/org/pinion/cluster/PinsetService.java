@@ -94,9 +94,12 @@ final class PinsetService implements Pinset {
             PinRules.checkWritable(config.get().settings());
             Cid source = pin.options().pinUpdate();
             Pin existing = state.get().get(pin.cid()).orElse(null);
-            return source == null || source.equals(pin.cid())
-                    ? pin(pin, existing)
-                    : write(PinRules.update(stored(source), pin.cid(), pin.options(), now()), existing);
+            if (source == null || source.equals(pin.cid())) {
+                return pin(pin, existing);
+            }
+            Pin updated = PinRules.update(stored(source), pin.cid(), pin.options(), now());
+            PinRules.checkStaysRecursive(updated, existing);
+            return write(updated, existing);
         });
     }
 

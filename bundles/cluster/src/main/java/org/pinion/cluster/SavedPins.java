@@ -53,6 +53,9 @@ final class SavedPins {
      */
     Pin here(Pin saved, @Nullable Pin stored, boolean restoreAllocations) {
         Pin pin = saved.type() == PinType.DATA ? saved.withOptions(settings().withDefaults(saved.options())) : saved;
+        if (stored != null && PinRules.makesDirect(pin, stored)) {
+            return stored; // the blocks below the root would be collected
+        }
         boolean allocated = stored != null && !stored.isEverywhere() && !pin.isEverywhere();
         return stored != null && allocated && !(restoreAllocations && hasItsPeers(pin))
                 ? pin.withAllocations(stored.allocations())

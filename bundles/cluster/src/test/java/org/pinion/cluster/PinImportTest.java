@@ -30,6 +30,7 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinsetImport.Progress;
 import org.pinion.spi.cluster.PinsetImport.Wishes;
@@ -90,6 +91,16 @@ class PinImportTest {
         fakes.state.pins.put(cid(1), pin(1, 1, 1).withAllocations(List.of(peer(3))));
         assertThat(run(ADD)).isEqualTo(counts(0, 0, 1, 0, 0));
         assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(3));
+    }
+
+    @Test
+    void anOldExportDoesNotTurnARecursivePinIntoADirectOne() {
+        saved.add(Pin.of(
+                cid(1),
+                PinOptions.builder().replication(-1, -1).mode(PinMode.DIRECT).build()));
+        fakes.state.pins.put(cid(1), pin(1, -1, -1));
+        assertThat(run(REPLACE)).isEqualTo(counts(0, 0, 1, 0, 0));
+        assertThat(fakes.state.pins.get(cid(1))).isEqualTo(pin(1, -1, -1));
     }
 
     @Test
