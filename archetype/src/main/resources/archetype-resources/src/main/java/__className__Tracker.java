@@ -3,9 +3,11 @@ package ${package};
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -28,9 +30,11 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.ReplicaCheck;
 
 /**
  * Pins what comes, a few at a time; what failed waits for {@code recover}. It keeps in memory how each pin went. Runs while
@@ -48,6 +52,9 @@ public final class ${className}Tracker implements PinTracker {
     private record Tracked(Pin pin, PinInfo info) {}
 
     private final Map<Cid, Tracked> pins = new ConcurrentSkipListMap<>();
+    /** Pins of other peers that are still pinned here; {@code recoverAll} looks at them again. */
+    private final Set<Cid> retained = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong waiting = new AtomicLong();
     private final PeerId self;
     private final Workers workers;
@@ -57,11 +64,14 @@ public final class ${className}Tracker implements PinTracker {
     /** Another connector may take its place at any time: asked for anew for each operation. */
     private final Part<IpfsConnector> ipfs;
 
+    private final Part<ReplicaCheck> replicas;
+
     /** Tracks nothing yet: the peer hands over every pin of the pin set. */
     @Activate
     public ${className}Tracker(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
         parts = new Parts(context);
         ipfs = parts.of(IpfsConnector.class);
+        replicas = parts.of(ReplicaCheck.class);
         self = secrets.peerId();
         this.executors = executors;
         workers = executors.workers("pintracker.${name}", AT_ONCE, MAX_WAITING);
@@ -77,7 +87,7 @@ public final class ${className}Tracker implements PinTracker {
     @Override
     public void track(Pin pin) {
         if (pin.isRemote(self)) {
-            work(pin, TrackerStatus.REMOTE, TrackerStatus.REMOTE, node -> node.unpin(pin.cid()));
+            work(pin, TrackerStatus.REMOTE, TrackerStatus.REMOTE, node -> release(node, pin));
         } else {
             work(pin, TrackerStatus.PIN_QUEUED, TrackerStatus.PINNED, node -> node.pin(pin));
         }
@@ -86,6 +96,20 @@ public final class ${className}Tracker implements PinTracker {
     @Override
     public void untrack(Pin pin) {
         work(pin, TrackerStatus.UNPIN_QUEUED, TrackerStatus.UNPINNED, node -> node.unpin(pin.cid()));
+    }
+
+    /** Unpins a pin of other peers, but only when they have it: this copy may be the last one. */
+    private CompletableFuture<Void> release(IpfsConnector node, Pin pin) {
+        retained.remove(pin.cid());
+        if (node.pinStatus(pin).join() == IpfsPinStatus.UNPINNED) {
+            return CompletableFuture.completedFuture(null);
+        }
+        retained.add(pin.cid());
+        boolean replicated = replicas.get().isReplicated(pin).toCompletableFuture().join();
+        Tracked latest = pins.get(pin.cid());
+        return replicated && latest != null && latest.pin().equals(pin)
+                ? node.unpin(pin.cid()).thenRun(() -> retained.remove(pin.cid()))
+                : CompletableFuture.completedFuture(null);
     }
 
     private void work(
@@ -147,6 +171,12 @@ public final class ${className}Tracker implements PinTracker {
 
     @Override
     public Cursor<PinInfo> recoverAll() {
+        for (Cid cid : List.copyOf(retained)) {
+            Tracked known = pins.get(cid);
+            if (retained.remove(cid) && known != null && known.info().status().status() == TrackerStatus.REMOTE) {
+                track(known.pin());
+            }
+        }
         return statusAll(StatusFilter.parse("error"))
                 .map(info -> recover(info.cid()).toCompletableFuture().join());
     }
