@@ -221,10 +221,3 @@ export async function eachLine(response, call) {
     reader.cancel().catch(() => {});
   }
 }
-
-/** A list of the API, whose items come one per line. */
-export async function list(path, query, signal) {
-  const items = [];
-  await eachLine(await send(path, {query, signal}), (line) => line && items.push(JSON.parse(line)));
-  return items;
-}
