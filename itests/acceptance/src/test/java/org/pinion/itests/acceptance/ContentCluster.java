@@ -43,7 +43,7 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** Peers with IPFS nodes inside, and ways to put content on them and to see who really has its bytes. */
 final class ContentCluster implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(90);
+    static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
