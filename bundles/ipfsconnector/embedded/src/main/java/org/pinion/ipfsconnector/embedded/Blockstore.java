@@ -15,6 +15,7 @@ package org.pinion.ipfsconnector.embedded;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -181,8 +182,10 @@ final class Blockstore {
         }
         gate.lock();
         try {
+            checkOpen();
             undoRefused();
             datastore.sync();
+            checkOpen();
             UnsettledRows.forEach(
                     datastore,
                     (batch, row) -> batch.put(Space.NODE, NodeRows.block(NodeRows.hashOf(row.key())), row.value())
@@ -224,11 +227,17 @@ final class Blockstore {
         WriteBatch unlogged = new WriteBatch();
         Set<Multihash> fresh = new HashSet<>();
         long freshBytes = 0;
+        // Checksums are computed outside the gate, which all adds and pins share.
+        List<byte[]> entries = new ArrayList<>();
+        all.forEach(block -> entries.add(NodeRows.entry(block.cid(), block.data())));
+        Iterator<byte[]> entry = entries.iterator();
         gate.lock();
         try {
+            checkOpen();
             undoRefused();
             for (Block block : all) {
                 Multihash hash = block.cid().multihash();
+                byte[] row = entry.next();
                 if (hash.code() == Multihash.IDENTITY) {
                     continue;
                 }
@@ -250,10 +259,7 @@ final class Blockstore {
                 limit.check(block, bytes, freshBytes + data.length);
                 freshBytes += data.length;
                 (isUnlogged ? unlogged : batch).put(Space.BLOCKS, hash.bytes(), data);
-                batch.put(
-                        Space.NODE,
-                        isUnlogged ? NodeRows.unsettled(hash) : NodeRows.block(hash),
-                        NodeRows.entry(block.cid(), data));
+                batch.put(Space.NODE, isUnlogged ? NodeRows.unsettled(hash) : NodeRows.block(hash), row);
             }
             // first the rows: after a crash they tell which blocks may be here
             count(batch, freshBytes, fresh.size());
@@ -271,11 +277,19 @@ final class Blockstore {
         return present;
     }
 
-    /** Overwrites a damaged block; {@code storage_max} never prevents a repair. Inside the gate. */
+    /** The rows of unsettled blocks may be those of a successor by now. Inside the gate. */
+    private void checkOpen() {
+        if (closed) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the IPFS node was stopped while it stored blocks; try again");
+        }
+    }
+
+    /** Overwrites a damaged block; neither {@code storage_max} nor a full disk prevents a repair. Inside the gate. */
     private void replace(Block block) {
         Multihash hash = block.cid().multihash();
         boolean isCounted = reader.entry(hash) != null;
-        WriteBatch batch = new WriteBatch()
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS)
                 .put(Space.BLOCKS, hash.bytes(), block.data())
                 .put(Space.NODE, NodeRows.block(hash), NodeRows.entry(block.cid(), block.data()))
                 .delete(Space.NODE, NodeRows.unsettled(hash));
@@ -329,11 +343,11 @@ final class Blockstore {
         return damage;
     }
 
-    /** Deletes a damaged block, provided that no pin needs any damaged block. */
+    /** Deletes a damaged block, provided that no pin needs any damaged block and none is being made. */
     void dropIfUnneeded(Multihash hash) {
         gate.lock();
         try {
-            if (!closed && damage.hasBlock(hash) && damage.affectsNoPin()) {
+            if (!closed && holds.isEmpty() && damage.hasBlock(hash) && damage.affectsNoPin()) {
                 Entry entry = reader.entry(hash);
                 WriteBatch batch = delete(new WriteBatch(), hash).delete(Space.NODE, NodeRows.unsettled(hash));
                 count(batch, entry == null ? 0 : -entry.bytes(), entry == null ? 0 : -1);
@@ -383,12 +397,13 @@ final class Blockstore {
         return removed;
     }
 
-    /** Ends all deleting: a collection that is still running would not see what a successor of this store holds. */
+    /** Ends all writing: work that is still running would not see what a successor of this store holds. */
     void close() {
         closed = true;
+        holds.close();
     }
 
-    /** Waits for a deletion that began before {@link #close}. */
+    /** Waits for a write that began before {@link #close}. */
     void awaitWrites() {
         gate.lock();
         gate.unlock();

@@ -41,7 +41,8 @@ final class Damage {
     private final InstantSource clock;
     private final Listener listener;
     private final AtomicLong epoch = new AtomicLong(1);
-    private volatile long auditedEpoch;
+    private final AtomicLong generation = new AtomicLong(1);
+    private volatile long auditedGeneration;
     private volatile boolean recordUnreadable;
     private volatile Instant since;
 
@@ -80,14 +81,27 @@ final class Damage {
         return epoch.get();
     }
 
-    /** Whether there may be damaged pins that are not recorded yet. */
-    boolean isUnlocated() {
-        return recordUnreadable || (blocks.size() > 0 && auditedEpoch != epoch.get());
+    /** Changes whenever an audit that began earlier may have missed a damaged pin. */
+    long generation() {
+        return generation.get();
     }
 
-    /** An audit that began in that epoch has walked all pins. */
+    /** A pin was written after a walk that began in that epoch; an audit since then has not seen it. */
+    void pinAdded(long walkedIn) {
+        if (walkedIn != epoch.get()) {
+            generation.incrementAndGet();
+            listener.blockChanged();
+        }
+    }
+
+    /** Whether there may be damaged pins that are not recorded yet. */
+    boolean isUnlocated() {
+        return recordUnreadable || (blocks.size() > 0 && auditedGeneration != generation.get());
+    }
+
+    /** An audit that began in that generation has walked all pins. */
     void audited(long begunIn) {
-        auditedEpoch = begunIn;
+        auditedGeneration = begunIn;
         recordUnreadable = false;
     }
 
@@ -108,6 +122,7 @@ final class Damage {
         begin();
         if (blocks.add(NodeRows.damagedBlock(hash))) {
             epoch.incrementAndGet();
+            generation.incrementAndGet();
             log(blocks, "block " + Cid.v1(Cid.RAW, hash) + " is damaged: " + reason);
             listener.blockChanged();
         }
@@ -131,7 +146,7 @@ final class Damage {
     synchronized void pinRepaired(Cid root, long checkedIn) {
         if (checkedIn != epoch.get()) {
             // an audit may have found newer damage while the pin was still recorded, so it has to run again
-            epoch.incrementAndGet();
+            generation.incrementAndGet();
         }
         if (pins.remove(NodeRows.damagedPin(root))) {
             LOG.info("pin {} is repaired", root);

@@ -35,6 +35,7 @@ final class Holds {
     private final Set<Kept> keeps = new HashSet<>();
     private long nextKeep;
     private boolean collecting;
+    private volatile boolean closed;
     private @Nullable MarkFilter marks;
 
     Holds(Datastore datastore, Lock gate) {
@@ -70,11 +71,21 @@ final class Holds {
         }
     }
 
+    /** Whether no add or pin is running. Inside the gate. */
+    boolean isEmpty() {
+        return keeps.isEmpty();
+    }
+
+    /** Leaves the rows alone from now on, because a successor numbers its own from zero. */
+    void close() {
+        closed = true;
+    }
+
     /** Lets blocks go. */
     void release(Kept kept) {
         gate.lock();
         try {
-            if (keeps.remove(kept)) {
+            if (keeps.remove(kept) && !closed) {
                 kept.clear(datastore);
             }
         } finally {

@@ -236,7 +236,7 @@ final class PinWalk {
         CompletableFuture<byte[]> want = exchange.get(step.cid(), FAR);
         wanted.put(step, want);
         // it may have been put between the look and the want; then nobody tells the exchange any more
-        byte[] here = store.get(step.cid());
+        byte[] here = store.contains(step.cid()) ? store.get(step.cid()) : null;
         if (here != null) {
             want.cancel(false);
             arrivals.add(new Arrival(step, here, null));

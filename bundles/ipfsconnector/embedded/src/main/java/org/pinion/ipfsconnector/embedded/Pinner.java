@@ -139,6 +139,7 @@ final class Pinner {
             // another add may have put some of it
             blocks.settle();
             if (!isNew || pins.put(cid, deep, result::isDone)) {
+                blocks.damage().pinAdded(epoch);
                 LOG.debug("pinned cid={} depth={}", cid, deep);
                 blocks.awaited().pinned(cid, kept);
                 announcements.pinned(blocks, cid, kept);

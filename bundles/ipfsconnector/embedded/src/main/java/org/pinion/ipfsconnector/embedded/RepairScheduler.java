@@ -160,10 +160,10 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
         Damage damage = storage.damage();
         Blockstore blocks = storage.blocks();
         if (damage.isUnlocated()) {
-            long epoch = damage.epoch();
+            long generation = damage.generation();
             // a pin that cannot be listed may need the block too
             if (storage.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {})) {
-                damage.audited(epoch);
+                damage.audited(generation);
             }
         }
         if (tracker.now() != null && trackerBehind.getAndSet(false)) {
