@@ -155,6 +155,7 @@ public final class ClusterService {
         services.add(context.registerService(ReplicaCheck.class, pinset.mover().survey(), null));
         services.add(
                 context.registerService(PinsetListener.class, pinset.mover().writes(), null));
+        services.add(context.registerService(PinsetListener.class, pinset.draining(), null));
         services.add(context.registerService(PeerRemoval.class, remover, null));
         services.add(context.registerService(
                 EventHook.class, new LeaveOnShutdown(peer, remover, readiness::wasReady), null));

@@ -43,18 +43,21 @@ final class ConditionalWrites implements PinsetListener {
 
     /** A write in flight, and the last change of its pin that was applied before it. */
     private static final class Write {
+        private final Pin expected;
         private final Pin pin;
         private boolean applied;
         private @Nullable Change overwritten;
 
-        Write(Pin pin) {
+        Write(Pin expected, Pin pin) {
+            this.expected = expected;
             this.pin = pin;
         }
 
         synchronized void observe(Change change) {
             applied |= !change.removed && change.pin.equals(pin);
             if (!applied) {
-                overwritten = change;
+                // A pin can be read before listeners hear of it.
+                overwritten = !change.removed && change.pin.equals(expected) ? null : change;
             }
         }
 
@@ -78,7 +81,7 @@ final class ConditionalWrites implements PinsetListener {
      */
     CompletionStage<Boolean> replace(Pin expected, Pin next, Function<Pin, CompletionStage<?>> writer) {
         Cid cid = expected.cid();
-        Write write = new Write(next);
+        Write write = new Write(expected, next);
         if (inFlight.putIfAbsent(cid, write) != null) {
             return CompletableFuture.completedFuture(false);
         }

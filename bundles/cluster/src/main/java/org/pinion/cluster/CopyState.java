@@ -22,12 +22,17 @@ import org.pinion.spi.PinInfo;
 enum CopyState {
     /** It reports {@code pinned}. */
     COMPLETE,
-    /** It is queued or being pinned. */
+    /** It is queued or being pinned for the first time, and may have all blocks already. */
     FETCHING,
-    /** The pin failed, or the copy is lost or damaged. */
+    /** It is queued or being pinned again after a failure. */
+    RETRYING,
+    /** The pin failed or keeps failing, or the copy is lost or damaged. */
     FAILED,
     /** The peer is unreachable, or its pin set is behind: it may or may not have a copy. */
     UNKNOWN;
+
+    /** Trackers retry for ever; a drain must not wait for that. */
+    private static final int HOPEFUL_ATTEMPTS = 3;
 
     /** The state that a peer's status of a pin stands for. */
     static CopyState of(Pin pin, @Nullable PinInfo info) {
@@ -36,10 +41,17 @@ enum CopyState {
         }
         return switch (info.status().status()) {
             case PINNED -> COMPLETE;
-            case PIN_QUEUED, PINNING -> FETCHING;
+            case PIN_QUEUED, PINNING -> ofAttempt(info.status().attemptCount());
             case PIN_ERROR, UNEXPECTEDLY_UNPINNED -> FAILED;
             default -> UNKNOWN;
         };
+    }
+
+    private static CopyState ofAttempt(int attempt) {
+        if (attempt > HOPEFUL_ATTEMPTS) {
+            return FAILED;
+        }
+        return attempt > 1 ? RETRYING : FETCHING;
     }
 
     /** An older version of the pin may have been direct where this one is recursive. The wire has whole seconds. */

@@ -32,15 +32,13 @@ final class Drain implements AutoCloseable {
     /** Long enough for a write to reach its targets, and for a full target to pass its pin on. */
     static final Duration STALLED = Duration.ofSeconds(20);
 
-    /** Time for the leaving peer to pin what has just been added to it. */
-    static final Duration SETTLE = Duration.ofSeconds(5);
-
     private static final Duration MIN_PAUSE = Duration.ofMillis(500);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final DrainPass.Context context;
     private final Supplier<Cursor<Cid>> retained;
+    private final Runnable catchUp;
     private final LongSupplier nanoTime;
     private DrainPass.Mode mode = DrainPass.Mode.CHECK;
     private @Nullable DrainPass pass;
@@ -48,7 +46,7 @@ final class Drain implements AutoCloseable {
     private Instant passBegan = Instant.MIN;
     private long passBeganNanos;
     private long nextPassNanos;
-    private long lastProgressNanos;
+    private long arrivalsBeforePass;
     private long lastCopyingNanos;
     private long total;
     private long remaining;
@@ -56,8 +54,14 @@ final class Drain implements AutoCloseable {
     private boolean draining;
     private boolean drained;
 
-    /** {@code retained} lists the copies that the peer keeps without being allocated. */
-    Drain(DrainPass.Context context, Supplier<Cursor<Cid>> retained, LongSupplier nanoTime) {
+    /**
+     * Nothing has moved yet.
+     *
+     * @param retained lists the copies that the peer keeps without being allocated
+     * @param catchUp returns when the local pin set has all acknowledged writes
+     */
+    Drain(DrainPass.Context context, Supplier<Cursor<Cid>> retained, Runnable catchUp, LongSupplier nanoTime) {
+        this.catchUp = catchUp;
         this.context = context;
         this.retained = retained;
         this.nanoTime = nanoTime;
@@ -86,6 +90,7 @@ final class Drain implements AutoCloseable {
                 return Duration.ofNanos(nextPassNanos - now);
             }
             passBeganNanos = now;
+            arrivalsBeforePass = arrivals();
             passBegan = context.now().instant();
             boolean checking = mode == DrainPass.Mode.CHECK;
             current = new DrainPass(context, mode, everywhereSince, checking ? Cursor.empty() : retained.get());
@@ -113,23 +118,24 @@ final class Drain implements AutoCloseable {
         total = check.allocated();
         remaining = total;
         mode = DrainPass.Mode.MOVE;
-        lastProgressNanos = nanoTime.getAsLong();
-        lastCopyingNanos = lastProgressNanos;
-        draining = context.pinset().draining().add(context.leaving());
+        lastCopyingNanos = nanoTime.getAsLong();
+        context.pinset().draining().begin(context.leaving());
+        draining = true;
     }
 
     private void moved(DrainPass done) {
         long now = nanoTime.getAsLong();
-        if (done.remaining() < remaining) {
-            lastProgressNanos = now;
-        }
         if (done.remaining() < remaining || done.count(DrainPass.Outcome.COPYING) > 0) {
             lastCopyingNanos = now;
         }
         remaining = done.remaining();
         total = Math.max(total, remaining);
         underReplicated = Math.max(underReplicated, done.count(DrainPass.Outcome.UNDER_REPLICATED));
-        drained = remaining == 0;
+        if (remaining == 0) {
+            // The pass has not seen what was allocated to the peer after it began.
+            catchUp.run();
+            drained = arrivals() == arrivalsBeforePass;
+        }
         if (done.isEverywhereSafe()) {
             everywhereSince = passBegan.minus(CLOCK_SKEW);
         }
@@ -139,8 +145,11 @@ final class Drain implements AutoCloseable {
                     "no other peer has been fetching them for " + STALLED.toSeconds()
                             + " s. \"ipfs-cluster-ctl status CID\" shows why. Fix that and run this command again");
         }
-        mode = now - lastProgressNanos < SETTLE.toNanos() ? DrainPass.Mode.MOVE : DrainPass.Mode.MOVE_COMPLETE;
         nextPassNanos = now + Math.min(MAX_PAUSE.toNanos(), Math.max(MIN_PAUSE.toNanos(), now - passBeganNanos));
+    }
+
+    private long arrivals() {
+        return context.pinset().draining().arrivals(context.leaving());
     }
 
     private ClusterException refusal(DrainPass pass, String reason) {
@@ -156,7 +165,7 @@ final class Drain implements AutoCloseable {
     public void close() {
         if (draining) {
             draining = false;
-            context.pinset().draining().remove(context.leaving());
+            context.pinset().draining().end(context.leaving());
         }
         if (pass != null) {
             pass.close();

@@ -45,10 +45,8 @@ final class DrainPass implements AutoCloseable {
     enum Mode {
         /** Changes nothing; a pin is blocked if no other peers can take it. */
         CHECK(Set.of()),
-        /** Moves pins, and waits for those that the peer is still fetching as well. */
+        /** Moves pins; the peer stays allocated until the others have them. */
         MOVE(MovePlan.UNLESS_FAILED),
-        /** Moves pins, and gives up on those that the peer has not finished fetching. */
-        MOVE_COMPLETE(MovePlan.IF_POSSIBLY_COMPLETE),
         /** Allocates pins to others without waiting. The peer may return, so it stays allocated until they have them. */
         REALLOCATE(MovePlan.UNLESS_FAILED),
         /** Allocates pins to others without waiting, and drops the peer. */
@@ -69,10 +67,8 @@ final class DrainPass implements AutoCloseable {
     enum Outcome {
         /** It does not need the peer. */
         SAFE,
-        /** Other peers are fetching it from the peer. */
+        /** Other peers are fetching it, or the peer itself has not pinned it yet and may have the only blocks. */
         COPYING,
-        /** The peer itself is still fetching it, and may have the only blocks. */
-        UNSETTLED,
         /** It needs the peer's copy, and no other peer is fetching it. */
         BLOCKED,
         /** It has too few complete copies, and the peer cannot supply one. */
@@ -212,18 +208,17 @@ final class DrainPass implements AutoCloseable {
         if (plan.targetsIn(CopyState.COMPLETE) >= ReplicaSurvey.required(pin)) {
             return Outcome.SAFE;
         }
-        return plan.targetsIn(CopyState.FETCHING) > 0 ? Outcome.COPYING : Outcome.BLOCKED;
+        return plan.targetsIn(CopyState.FETCHING) + plan.targetsIn(CopyState.RETRYING) > 0
+                ? Outcome.COPYING
+                : Outcome.BLOCKED;
     }
 
     /** The outcome for a pin that has too few copies on other peers, by the state of the leaving peer's copy. */
     private Outcome without(CopyState copy, Outcome ifNeeded) {
-        if (!mode.waits() || copy == CopyState.FAILED) {
+        if (!mode.waits() || copy == CopyState.FAILED || copy == CopyState.RETRYING) {
             return Outcome.UNDER_REPLICATED;
         }
-        if (copy == CopyState.FETCHING) {
-            return mode == Mode.MOVE_COMPLETE ? Outcome.UNDER_REPLICATED : Outcome.UNSETTLED;
-        }
-        return ifNeeded;
+        return copy == CopyState.FETCHING ? Outcome.COPYING : ifNeeded;
     }
 
     private void count(Pin pin, Outcome outcome) {
@@ -241,7 +236,7 @@ final class DrainPass implements AutoCloseable {
 
     /** How many pins still depend on the peer. */
     long remaining() {
-        return count(Outcome.COPYING) + count(Outcome.UNSETTLED) + count(Outcome.BLOCKED);
+        return count(Outcome.COPYING) + count(Outcome.BLOCKED);
     }
 
     /** How many pins were allocated to the peer when the pass reached them. */

@@ -33,6 +33,7 @@ import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
@@ -56,6 +57,7 @@ final class PeerRemover implements PeerRemoval {
 
     private final PeerId self;
     private final Executors executors;
+    private final Workers workers;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
     private final Part<Membership> membership;
@@ -73,6 +75,7 @@ final class PeerRemover implements PeerRemoval {
     PeerRemover(LocalPeer peer, PinsetService pinset, Consumer<PeerId> forget) {
         self = peer.id();
         executors = peer.executors();
+        workers = peer.workers();
         config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
         membership = peer.part(Membership.class);
@@ -100,12 +103,11 @@ final class PeerRemover implements PeerRemoval {
         long began = executors.nanoTime();
         try (Cursor<Progress> removal = start(peer, false)) {
             for (Progress some = removal.next(); some != null; some = removal.next()) {
-                if (limit != null && some.remaining() > 0 && executors.nanoTime() - began > limit.toNanos()) {
+                if (limit != null && !some.done() && executors.nanoTime() - began > limit.toNanos()) {
                     throw new ClusterException(
                             ErrorCode.TIMEOUT,
-                            peer + " is still a member: after " + limit.toSeconds() + " s, " + some.remaining()
-                                    + " pins still depend on its copies. Start it again and remove it with"
-                                    + " \"ipfs-cluster-ctl peers rm\", which waits for them");
+                            peer + " is still a member: its drain took longer than " + limit.toSeconds()
+                                    + " s. Start it again and remove it with \"ipfs-cluster-ctl peers rm\", which has no limit");
                 }
             }
         }
@@ -236,7 +238,16 @@ final class PeerRemover implements PeerRemoval {
                     .sorted(Comparator.comparing((PeerId member) -> !member.equals(self))
                             .thenComparing(member -> !policy.isTrusted(member)))
                     .toList();
-            if (others.isEmpty() || !hasMembers && config.get().settings().followerMode()) {
+            if (!hasMembers) {
+                // The refusal of the consensus must not pass for the end of a drain that never ran.
+                PinRules.checkWritable(config.get().settings());
+                if (others.isEmpty() && state.get().size() > 0) {
+                    throw new ClusterException(
+                            ErrorCode.NOT_ENOUGH_PEERS,
+                            peer + " was not removed: no other peer is online to take its pins");
+                }
+            }
+            if (others.isEmpty()) {
                 endMembership();
                 step = null;
                 return;
@@ -245,7 +256,8 @@ final class PeerRemover implements PeerRemoval {
             reachable = isReachable(peer);
             if (reachable && !force) {
                 catchUp();
-                Drain started = new Drain(context, () -> retainedBy(peer), executors::nanoTime);
+                Drain started =
+                        new Drain(context, () -> retainedBy(peer), PeerRemover.this::catchUp, executors::nanoTime);
                 drain = started;
                 step = () -> drain(started, context);
             } else {
@@ -268,7 +280,7 @@ final class PeerRemover implements PeerRemoval {
             if (!peer.equals(self)) {
                 endMembership();
             }
-            boolean gone = peer.equals(self) ? hasMembers : refusal == null;
+            boolean gone = force || (peer.equals(self) ? hasMembers : refusal == null);
             DrainPass pass = new DrainPass(
                     context,
                     gone ? DrainPass.Mode.DROP : DrainPass.Mode.REALLOCATE,
@@ -317,13 +329,37 @@ final class PeerRemover implements PeerRemoval {
 
         @Override
         public void close() {
+            boolean interrupted = step != null;
             step = null;
             if (drain != null) {
                 drain.close();
             }
-            if (lastPass != null) {
-                lastPass.close();
+            DrainPass pass = lastPass;
+            lastPass = null;
+            if (pass != null && interrupted && !peer.equals(self)) {
+                finishInBackground(pass);
+            } else if (pass != null) {
+                pass.close();
             }
+        }
+
+        /** The peer is gone already, so nobody has a reason to run the removal again. */
+        private void finishInBackground(DrainPass pass) {
+            workers.call("too many calls at once", () -> {
+                        while (!closed && pass.advance()) {
+                            // each call does a batch
+                        }
+                        return null;
+                    })
+                    .whenComplete((done, failure) -> {
+                        pass.close();
+                        if (failure != null) {
+                            LOG.warn(
+                                    "pins are still allocated to {}; remove it again: {}",
+                                    peer,
+                                    ClusterException.of(failure).getMessage());
+                        }
+                    });
         }
     }
 }

@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -54,6 +53,9 @@ final class PinsetService implements Pinset {
     /** After a part was replaced metrics come in for so long at least. */
     private static final Duration REPLACED = Duration.ofSeconds(5);
 
+    /** A failed peer raises one alert, so a move that meets another change has to be tried again at once. */
+    private static final int REPIN_ATTEMPTS = 3;
+
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
@@ -68,8 +70,7 @@ final class PinsetService implements Pinset {
     private final Shards shards;
     private final Commits commits;
     private final PinMover mover;
-    /** Peers that this peer is draining. */
-    private final Set<PeerId> draining = ConcurrentHashMap.newKeySet();
+    private final DrainingPeers draining = new DrainingPeers();
 
     PinsetService(LocalPeer peer) {
         executors = peer.executors();
@@ -125,16 +126,31 @@ final class PinsetService implements Pinset {
     }
 
     /**
-     * Moves a stored pin away from failed peers, if it has too few copies without them.
+     * Moves a pin away from a failed peer, if it has too few copies without that one.
      *
      * @return whether it was moved
      */
-    CompletionStage<Boolean> repin(Pin stored, Set<PeerId> avoid) {
+    CompletionStage<Boolean> repin(Cid cid, PeerId failed) {
+        return repin(cid, failed, REPIN_ATTEMPTS);
+    }
+
+    private CompletionStage<Boolean> repin(Cid cid, PeerId failed, int attempts) {
         return flows.begin(() -> {
-            List<PeerId> targets = allocate(stored, stored, avoid, config.get().settings());
-            return targets.equals(stored.allocations())
+            Pin pin = state.get().get(cid).orElse(null);
+            if (attempts == 0
+                    || pin == null
+                    || pin.isExpired(now())
+                    || !pin.allocations().contains(failed)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            List<PeerId> targets =
+                    allocate(pin, pin, Set.of(failed), config.get().settings());
+            return targets.equals(pin.allocations())
                     ? CompletableFuture.completedFuture(false)
-                    : mover.move(stored, targets, MovePlan.UNLESS_FAILED).thenApply(Optional::isPresent);
+                    : mover.move(pin, targets, MovePlan.UNLESS_FAILED)
+                            .thenCompose(step -> step.isPresent()
+                                    ? CompletableFuture.completedFuture(true)
+                                    : repin(cid, failed, attempts - 1));
         });
     }
 
@@ -152,8 +168,8 @@ final class PinsetService implements Pinset {
         return mover;
     }
 
-    /** The peers that get no new pins from this peer; the caller adds and removes them. */
-    Set<PeerId> draining() {
+    /** The peers that get no new pins from this peer. */
+    DrainingPeers draining() {
         return draining;
     }
 

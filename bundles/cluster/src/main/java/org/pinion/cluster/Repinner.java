@@ -15,6 +15,7 @@ package org.pinion.cluster;
 
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,10 +24,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.monitor.AlertListener;
@@ -47,7 +46,6 @@ final class Repinner implements AlertListener {
     private static final int MAX_WAITING = 256;
 
     private final PeerId self;
-    private final Executors executors;
     private final Part<ClusterConfig> config;
     private final WorkSharing sharing;
     private final Part<PinState> state;
@@ -56,17 +54,19 @@ final class Repinner implements AlertListener {
     private final Lane lane;
     private final ArrayDeque<Alert> history = new ArrayDeque<>();
     private final Set<PeerId> waiting = new HashSet<>();
+    /** Peers whose pings have stopped, the oldest first; owned by the lane. */
+    private final Set<PeerId> failed = new LinkedHashSet<>();
+
     private volatile boolean stopped;
 
     Repinner(LocalPeer peer, PinsetService pinset) {
         self = peer.id();
-        executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         sharing = new WorkSharing(peer);
         state = peer.part(PinState.class);
         monitor = peer.part(Monitor.class);
         this.pinset = pinset;
-        lane = executors.lane("cluster.repin", MAX_WAITING);
+        lane = peer.executors().lane("cluster.repin", MAX_WAITING);
     }
 
     /** The latest alerts, newest first. */
@@ -109,11 +109,16 @@ final class Repinner implements AlertListener {
 
     private void dead(PeerId peer) {
         done(peer);
-        if (monitor.get().latest("ping").stream().map(Metric::peer).anyMatch(peer::equals)) {
+        if (failed.add(peer) && failed.size() > MAX_WAITING) {
+            failed.remove(failed.iterator().next());
+        }
+        monitor.get().latest("ping").forEach(ping -> failed.remove(ping.peer()));
+        if (!failed.contains(peer)) {
             return; // it came back while others were dealt with
         }
         LOG.info("{} stopped pinging: its pins are allocated anew", peer);
-        move(peer, sharing.mineToRepin(Set.of(peer)));
+        // Part of the work for earlier failures may have been left to this peer.
+        LOG.info("{} pins of {} were allocated anew", move(sharing.mineToRepin(failed)), failed);
     }
 
     private void done(PeerId peer) {
@@ -122,26 +127,25 @@ final class Repinner implements AlertListener {
         }
     }
 
-    private void move(PeerId peer, Predicate<Cid> ours) {
+    private long move(Predicate<Cid> ours) {
         long moved = 0;
         try (Cursor<Pin> pins = state.get().list(null)) {
             for (Pin pin = pins.next(); pin != null && !stopped; pin = pins.next()) {
-                if (!pin.isEverywhere() && pin.allocations().contains(peer) && ours.test(pin.cid())) {
-                    moved += repin(pin.cid(), peer) ? 1 : 0;
+                PeerId holder = pin.allocations().stream()
+                        .filter(failed::contains)
+                        .findFirst()
+                        .orElse(null);
+                if (holder != null && !pin.isEverywhere() && ours.test(pin.cid())) {
+                    moved += repin(pin.cid(), holder) ? 1 : 0;
                 }
             }
         }
-        LOG.info("{} pins of {} were allocated anew", moved, peer);
+        return moved;
     }
 
-    /** The cursor is as old as the scan, so the pin is read again. */
     private boolean repin(Cid cid, PeerId peer) {
         try {
-            Pin pin = state.get().get(cid).orElse(null);
-            return pin != null
-                    && pin.allocations().contains(peer)
-                    && !pin.isExpired(executors.clock().instant())
-                    && Waits.written(pinset.repin(pin, Set.of(peer)));
+            return Waits.written(pinset.repin(cid, peer));
         } catch (RuntimeException e) {
             LOG.warn(
                     "{} cannot be moved from {}: {}",

@@ -20,8 +20,8 @@ import static org.pinion.cluster.Fakes.peer;
 import static org.pinion.cluster.Fakes.pin;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Metric;
+import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
@@ -44,6 +46,7 @@ class PinMoverTest {
 
     private final Fakes fakes = new Fakes();
     private final PinsetService pinset = new PinsetService(fakes.peer);
+    private Runnable catchUp = () -> {};
 
     @BeforeEach
     void threeOtherPeersOfWhichCHasTheMostSpace() {
@@ -74,7 +77,7 @@ class PinMoverTest {
     @Test
     void theSourceGoesOnlyWhenTheTargetReportsPinned() {
         reports(A, TrackerStatus.PINNED);
-        Fakes.now(pinset.repin(stored(1, 1, A), Set.of(A)));
+        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
         fakes.executors.advance(Duration.ofMinutes(5));
         assertThat(allocations()).containsExactly(C, A);
 
@@ -85,7 +88,7 @@ class PinMoverTest {
 
     @Test
     void aMoveIsFinishedAfterARestart() {
-        Fakes.now(pinset.repin(stored(1, 1, A), Set.of(A)));
+        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
         pinset.mover().pending().close();
         reports(C, TrackerStatus.PINNED);
 
@@ -149,7 +152,8 @@ class PinMoverTest {
     void aPinRemovedBeforeTheWriteStaysRemoved() {
         Pin old = stored(1, 1, A);
         fakes.state.pins.clear();
-        assertThat(Fakes.now(pinset.repin(old, Set.of(A)))).isFalse();
+        assertThat(Fakes.now(pinset.mover().move(old, List.of(C), MovePlan.UNLESS_FAILED)))
+                .isEmpty();
         assertThat(fakes.state.pins).isEmpty();
     }
 
@@ -170,6 +174,31 @@ class PinMoverTest {
                 }))
                 .isFalse();
         assertThat(fakes.state.pins.get(cid(1))).isEqualTo(changed);
+    }
+
+    @Test
+    void aLateNotificationOfThePinThatWasReadIsNoChange() {
+        Pin old = stored(1, 1, A);
+        assertThat(writeOvertakenBy(old, writes -> writes.pinned(old))).isTrue();
+        assertThat(allocations()).containsExactly(C, A);
+    }
+
+    @Test
+    void repinningUsesThePinAsItIsNow() {
+        Pin old = stored(1, 1, A);
+        stored(2, 2, A, B);
+        assertThat(Fakes.now(pinset.repin(old.cid(), A))).isTrue();
+        assertThat(allocations()).containsExactly(B, C, A);
+    }
+
+    @Test
+    void aDrainDoesNotWaitForATargetThatKeepsFailing() {
+        stored(1, 1, A);
+        reports(A, TrackerStatus.PINNED);
+        PeerPinStatus fourthAttempt =
+                new PeerPinStatus("", null, List.of(), TrackerStatus.PINNING, Instant.EPOCH, "", 4, false);
+        fakes.rpc.answers.put(C, method -> PinInfo.of(pin(1, 1, 1), C, fourthAttempt));
+        assertDrainIsRefused(List.of());
     }
 
     private boolean writeOvertakenBy(Pin old, Consumer<ConditionalWrites> earlier) {
@@ -222,10 +251,25 @@ class PinMoverTest {
     }
 
     @Test
-    void aPinThatNobodyHasDoesNotHoldUpADrain() {
+    void aDrainSeesAPinThatIsAllocatedToThePeerDuringItsLastPass() {
+        reports(A, TrackerStatus.PINNED);
+        catchUp = () -> {
+            catchUp = () -> {};
+            pinset.draining().pinned(stored(1, 1, A));
+        };
+        try (Drain drain = drainOfA(List.of())) {
+            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isFalse();
+        }
+        assertThat(allocations()).containsExactly(C, A);
+    }
+
+    @Test
+    void aDrainWaitsForAPinThatThePeerIsStillPinningUntilThatFails() {
         stored(1, 1, A);
         try (Drain drain = drainOfA(List.of())) {
-            assertThat(drainsWithin(drain, Drain.SETTLE.multipliedBy(2))).isTrue();
+            assertThat(drainsWithin(drain, Duration.ofMinutes(10))).isFalse();
+            reports(A, TrackerStatus.PIN_ERROR);
+            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isTrue();
             assertThat(drain.progress().underReplicated()).isEqualTo(1);
         }
         assertThat(allocations()).containsExactly(C);
@@ -241,7 +285,7 @@ class PinMoverTest {
     private Drain drainOfA(List<Cid> retained) {
         DrainPass.Context context =
                 new DrainPass.Context(A, List.of(B, C), fakes.state, pinset, fakes.executors.clock());
-        return new Drain(context, () -> Cursor.of(retained), fakes.executors::nanoTime);
+        return new Drain(context, () -> Cursor.of(retained), catchUp, fakes.executors::nanoTime);
     }
 
     private boolean drainsWithin(Drain drain, Duration limit) {

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,7 +117,7 @@ class PinsetServiceTest {
     @Test
     void repinAddsAnotherPeerAheadOfTheOneThatIsGone() {
         Fakes.now(pinset.pin(pin(1, 1, 1)));
-        Fakes.now(pinset.repin(fakes.state.pins.get(cid(1)), Set.of(peer(3))));
+        Fakes.now(pinset.repin(cid(1), peer(3)));
         assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(2), peer(3));
     }
 
@@ -128,7 +127,7 @@ class PinsetServiceTest {
         Fakes.now(
                 pinset.pin(Pin.of(cid(2), PinOptions.builder().pinUpdate(cid(1)).build())));
         Fakes.now(pinset.unpin(cid(1)));
-        Fakes.now(pinset.repin(fakes.state.pins.get(cid(2)), Set.of(peer(3))));
+        Fakes.now(pinset.repin(cid(2), peer(3)));
         assertThat(fakes.state.pins.get(cid(2)).allocations()).containsExactly(peer(2), peer(3));
     }
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
@@ -133,9 +134,37 @@ class RemovingPeersTest {
 
     @Test
     @Order(5)
+    @EnabledIfSystemProperty(
+            named = "pinion.long",
+            matches = "true",
+            disabledReason = "waits for a stalled drain: ./pinion test --long")
+    void aPeerIsNotRemovedWhileTheOthersHaveNoRoomForItsContent() throws Exception {
+        TestPeer leaving = cluster.peer(1);
+        cluster.peers().forEach(TestPeer::stop);
+        first.changeConfiguration(
+                json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "100MB"));
+        cluster.start();
+        Content large = cluster.add(leaving, RANDOM, 110_000_000, 1, leaving);
+        cluster.awaitReplicated(large);
+        first.ctl("pin", "ls")
+                .expectSuccess()
+                .lines()
+                .map(line -> line.split(" ")[0])
+                .filter(cid -> !cid.equals(large.cid()))
+                .forEach(cid -> first.ctl("pin", "rm", cid).expectSuccess());
+
+        Program.Result refused = first.ctl("peers", "rm", leaving.id());
+
+        assertThat(refused.out()).contains("was not removed: 1 pin would", large.cid());
+        cluster.collectGarbage();
+        assertThat(cluster.holders(large)).containsExactly(leaving);
+    }
+
+    @Test
+    @Order(6)
     void forceRemovesAPeerWhosePinsHaveNoOtherPlace() {
         TestPeer leaving = cluster.peer(1);
-        assertThat(first.ctl("peers", "rm", leaving.id()).exitCode()).isNotZero();
+        assertThat(first.ctl("peers", "rm", leaving.id()).out()).contains("was not removed");
 
         Program.Result removed = first.ctl("peers", "rm", "--force", leaving.id());
 

@@ -85,7 +85,6 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration LOOK = Duration.ofSeconds(5);
 
-    private final BundleContext context;
     private final PeerId self;
     private final Host host;
     private final Executors executors;
@@ -124,7 +123,6 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
 
     RaftConsensus(
             BundleContext context, Host host, Executors executors, PeerId self, Path peerFolder, Settings settings) {
-        this.context = context;
         this.self = self;
         this.host = host;
         this.executors = executors;

@@ -294,6 +294,7 @@ final class Engine {
         if (duty.isElsewhere(pin)) {
             unpinning.allocatedElsewhere(pin);
         } else {
+            unpinning.interrupting(pin.cid());
             pinNow(pin, rows.get(pin.cid()), true);
         }
     }

@@ -129,6 +129,9 @@ final class Statuses {
         boolean settled = known.status() == TrackerStatus.PINNED
                 || known.status() == TrackerStatus.UNEXPECTEDLY_UNPINNED
                 || errorsToo && known.status() == TrackerStatus.PIN_ERROR;
+        if (errorsToo && pin != null && isPinnedAgain(tracked, operation)) {
+            return heldMeanwhile(tracked, pin);
+        }
         if (pin == null || operation != null || !settled) {
             return CompletableFuture.completedFuture(self.info(tracked, known, clock.instant()));
         }
@@ -145,6 +148,31 @@ final class Statuses {
                         tracked, String.valueOf(ClusterException.of(failure).getMessage()));
             }
             return engine.operations().get(cid) == null ? answered(tracked, pin, held) : info(tracked);
+        });
+    }
+
+    /** Every change of a pin queues it again, also at the peers that hold it. */
+    private static boolean isPinnedAgain(Tracked tracked, @Nullable Operation operation) {
+        TrackRow row = tracked.row();
+        return operation != null
+                && operation.kind() == Operation.Kind.PIN
+                && row != null
+                && row.phase() == TrackRow.Phase.PINNED;
+    }
+
+    /** Reports a complete copy as pinned, however long its operation waits. */
+    private CompletionStage<PinInfo> heldMeanwhile(Tracked tracked, Pin pin) {
+        IpfsConnector node = ipfs.get();
+        if (node == null) {
+            return CompletableFuture.completedFuture(unknown(tracked, "this peer has no IpfsConnector"));
+        }
+        return node.pinStatus(pin).handle((held, failure) -> {
+            if (failure != null) {
+                return unknown(tracked, ClusterException.of(failure).getMessage());
+            }
+            return held.isPinned(pin.maxDepth())
+                    ? self.info(tracked, TrackRules.status(tracked, null, self.duty(), false), clock.instant())
+                    : info(tracked);
         });
     }
 

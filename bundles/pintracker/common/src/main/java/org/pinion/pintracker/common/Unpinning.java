@@ -96,10 +96,11 @@ final class Unpinning {
     /** A pin is for other peers. Returns whether an unpin was queued at once. */
     boolean allocatedElsewhere(Pin pin) {
         Cid cid = pin.cid();
-        TrackRow row = rows.get(cid);
         if (pin.isEverywhere()) {
-            return queue(cid, Operation.Kind.REMOTE, row); // beyond a follower's share
+            return queue(cid, Operation.Kind.REMOTE, rows.get(cid)); // beyond a follower's share
         }
+        interrupting(cid);
+        TrackRow row = rows.get(cid);
         boolean interrupted = operations.cancel(cid);
         // An interrupted operation may have left a pin on the node; a failed pin is no longer this peer's error.
         if (row == null ? interrupted : row.phase() == TrackRow.Phase.PIN_ERROR) {
@@ -110,6 +111,14 @@ final class Unpinning {
             results.tell(cid, TrackerStatus.REMOTE, 0);
         }
         return false;
+    }
+
+    /** The operation of a CID is about to be cancelled. A running unpin may still take effect, so the copy no longer counts. */
+    void interrupting(Cid cid) {
+        Operation operation = operations.get(cid);
+        if (operation != null && operation.kind() != Operation.Kind.PIN && operation.isRunning()) {
+            rows.put(cid, TrackRow.lost(means.clock.millis()));
+        }
     }
 
     /** A retained copy is replicated. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
 import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.pintracker.ReplicaCheck;
 
@@ -132,6 +133,26 @@ class RetentionTest {
         assertThat(world.ipfs.held).containsKey(cid(1));
         answers.get(1).complete(true);
         assertThat(world.ipfs.held).isEmpty();
+    }
+
+    @Test
+    void aHolderConfirmsItsCopyWhileAChangeOfThePinIsStillQueued() {
+        world.ipfs.holds = true;
+        add(on(1, OTHER, SELF));
+        assertThat(verified()).isEqualTo(TrackerStatus.PINNED);
+    }
+
+    @Test
+    void aCopyWhoseUnpinWasInterruptedIsNotConfirmed() {
+        world.ipfs.holds = true;
+        replicated.add(cid(1));
+        add(on(1, OTHER));
+        add(on(1, SELF));
+        assertThat(verified()).isEqualTo(TrackerStatus.PINNING);
+    }
+
+    private TrackerStatus verified() {
+        return tracker.reconcile(cid(1)).toCompletableFuture().join().status().status();
     }
 
     @Test
