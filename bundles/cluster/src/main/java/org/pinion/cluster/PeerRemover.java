@@ -244,7 +244,8 @@ final class PeerRemover implements PeerRemoval {
                 if (others.isEmpty() && state.get().size() > 0) {
                     throw new ClusterException(
                             ErrorCode.NOT_ENOUGH_PEERS,
-                            peer + " was not removed: no other peer is online to take its pins");
+                            "the consensus cannot remove peers, and the pins of " + peer
+                                    + " were not moved: no other peer is online");
                 }
             }
             if (others.isEmpty()) {

@@ -86,7 +86,7 @@ final class PendingMoves {
         lane = executors.lane("cluster.moves", MAX_QUEUED);
     }
 
-    /** Records that these peers are to be dropped from a pin once it is replicated. Writes to the datastore. */
+    /** Records that these peers, and any surplus, are to be dropped from a pin once it is replicated. Writes to the datastore. */
     void add(Cid cid, List<PeerId> sources) {
         try {
             merge(key(cid), sources);
@@ -206,6 +206,7 @@ final class PendingMoves {
 
     private static List<PeerId> decode(byte[] value) {
         return Stream.of(new String(value, StandardCharsets.US_ASCII).split(" "))
+                .filter(id -> !id.isEmpty())
                 .map(PeerId::parse)
                 .toList();
     }

@@ -95,7 +95,9 @@ final class PinMover {
             MovePlan plan = MovePlan.of(
                     holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
             return then(log.apply(wanted.withAllocations(plan.allocations())), written -> {
-                remember(written, plan);
+                if (!plan.sources().isEmpty()) {
+                    pending.add(written.cid(), plan.sources());
+                }
                 return CompletableFuture.completedFuture(written);
             });
         });
@@ -131,11 +133,16 @@ final class PinMover {
             if (Set.copyOf(plan.allocations()).equals(Set.copyOf(stored.allocations()))) {
                 return CompletableFuture.completedFuture(Optional.of(plan));
             }
-            return then(writes.replace(stored, stored.withAllocations(plan.allocations()), log::apply), stands -> {
-                if (stands) {
-                    remember(stored, plan);
+            CompletableFuture<Boolean> write = writes.replace(
+                            stored, stored.withAllocations(plan.allocations()), log::apply)
+                    .toCompletableFuture();
+            return then(write.exceptionally(failure -> false), stands -> {
+                // A write that timed out may be applied yet, and one that was overtaken has restored another peer's
+                // step.
+                if (!stands || !plan.sources().isEmpty()) {
+                    pending.add(stored.cid(), plan.sources());
                 }
-                return CompletableFuture.completedFuture(stands ? Optional.of(plan) : Optional.empty());
+                return write.thenApply(written -> written ? Optional.of(plan) : Optional.empty());
             });
         });
     }
@@ -161,23 +168,31 @@ final class PinMover {
                 .thenCompose(later -> later);
     }
 
-    private void remember(Pin pin, MovePlan plan) {
-        if (!plan.sources().isEmpty()) {
-            pending.add(pin.cid(), plan.sources());
-        }
-    }
-
     private CompletionStage<Boolean> finish(Cid cid, List<PeerId> sources) {
         Pin pin = state.get().get(cid).orElse(null);
-        List<PeerId> targets = pin == null
-                ? List.of()
-                : pin.allocations().stream()
-                        .filter(peer -> !sources.contains(peer))
-                        .toList();
-        if (pin == null || targets.size() == pin.allocations().size() || targets.size() < ReplicaSurvey.required(pin)) {
-            return CompletableFuture.completedFuture(true); // finished, or overtaken by another change
+        if (pin == null || pin.isEverywhere()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        List<PeerId> targets = finalTargets(pin, sources);
+        if (targets.size() == pin.allocations().size()) {
+            return CompletableFuture.completedFuture(true);
         }
         return move(pin, targets, MovePlan.UNLESS_FAILED)
-                .thenApply(step -> step.filter(plan -> plan.sources().isEmpty()).isPresent());
+                .thenApply(step -> step.filter(plan -> plan.sources().isEmpty() && targets.size() <= max(pin))
+                        .isPresent());
+    }
+
+    /** Where concurrent moves have mixed up sources and targets, the order of the last write decides. */
+    private static List<PeerId> finalTargets(Pin pin, List<PeerId> sources) {
+        List<PeerId> all = pin.allocations();
+        List<PeerId> others =
+                all.stream().filter(peer -> !sources.contains(peer)).toList();
+        return others.size() < all.size() && others.size() >= ReplicaSurvey.required(pin)
+                ? others
+                : all.stream().limit(max(pin)).toList();
+    }
+
+    private static int max(Pin pin) {
+        return Math.max(ReplicaSurvey.required(pin), pin.options().replicationMax());
     }
 }

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
@@ -95,6 +97,26 @@ class PinMoverTest {
         new PinsetService(fakes.peer).mover().pending().resume();
         fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
 
+        assertThat(allocations()).containsExactly(C);
+    }
+
+    @Test
+    void aMoveThatAnotherPeerReorderedStillEndsWithoutSurplus() {
+        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
+        stored(1, 1, B, C);
+        reports(B, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
+        assertThat(allocations()).containsExactly(B);
+    }
+
+    @Test
+    void aMoveWhoseWriteFailedButWasAppliedIsFinished() {
+        fakes.consensus.failure = new ClusterException(ErrorCode.TIMEOUT, "the leader is silent");
+        assertThat(pinset.repin(stored(1, 1, A).cid(), A).toCompletableFuture()).isCompletedExceptionally();
+        fakes.consensus.failure = null;
+        stored(1, 1, C, A);
+        reports(C, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
         assertThat(allocations()).containsExactly(C);
     }
 
