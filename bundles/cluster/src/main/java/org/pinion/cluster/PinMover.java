@@ -182,14 +182,17 @@ final class PinMover {
                         .isPresent());
     }
 
-    /** Where concurrent moves have mixed up sources and targets, the order of the last write decides. */
-    private static List<PeerId> finalTargets(Pin pin, List<PeerId> sources) {
+    /** Where concurrent moves have mixed up sources and targets, the first live peers of the last write stay. */
+    private List<PeerId> finalTargets(Pin pin, List<PeerId> sources) {
         List<PeerId> all = pin.allocations();
         List<PeerId> others =
                 all.stream().filter(peer -> !sources.contains(peer)).toList();
         return others.size() < all.size() && others.size() >= ReplicaSurvey.required(pin)
                 ? others
-                : all.stream().limit(max(pin)).toList();
+                : all.stream()
+                        .sorted(Comparator.comparing(peer -> !survey.isAlive(peer)))
+                        .limit(max(pin))
+                        .toList();
     }
 
     private static int max(Pin pin) {

@@ -110,6 +110,16 @@ class PinMoverTest {
     }
 
     @Test
+    void aTargetThatDiedAndWasReplacedIsDropped() {
+        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
+        fakes.monitor.log(new Metric("ping", C, "", 1, true, 0, false, 0));
+        stored(1, 1, C, B);
+        reports(B, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
+        assertThat(allocations()).containsExactly(B);
+    }
+
+    @Test
     void aMoveWhoseWriteFailedButWasAppliedIsFinished() {
         fakes.consensus.failure = new ClusterException(ErrorCode.TIMEOUT, "the leader is silent");
         assertThat(pinset.repin(stored(1, 1, A).cid(), A).toCompletableFuture()).isCompletedExceptionally();
