@@ -13,9 +13,8 @@
  */
 package org.pinion.cli.launcher;
 
-import java.nio.charset.StandardCharsets;
-import org.pinion.spi.datastore.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +29,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.DurableFiles;
 
 /**
  * Karaf's writable half inside a peer's folder: {@code DIR/pinion/karaf/{etc,data}} and {@code DIR/deploy}.
@@ -87,7 +87,7 @@ final class PeerFolder {
     static PeerFolder prepare(Path home, Path dir, @Nullable Path template) throws IOException {
         PeerFolder folder = new PeerFolder(home, dir);
         DurableFiles.createDirectories(folder.base); // its parent also holds the datastore
-for (String name : List.of("etc", "data/log", "data/tmp")) {
+        for (String name : List.of("etc", "data/log", "data/tmp")) {
             Files.createDirectories(folder.base.resolve(name));
         }
         Files.createDirectories(dir.resolve("deploy"));
@@ -228,7 +228,8 @@ for (String name : List.of("etc", "data/log", "data/tmp")) {
         List<String> lines = new ArrayList<>();
         lines.add(STAMP_KEY + "=" + stamp);
         shipped.forEach((name, digest) -> lines.add(name + "=" + digest));
-        DurableFiles.replace(record, out -> out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8)));
+        DurableFiles.replace(
+                record, out -> out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     private static List<Path> files(Path root) throws IOException {
