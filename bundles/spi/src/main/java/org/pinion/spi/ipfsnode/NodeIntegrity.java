@@ -35,7 +35,7 @@ public interface NodeIntegrity {
      * Compares every stored block with its hash, then checks that every pin has all its blocks. Continues after damage.
      *
      * @throws IOException if the report throws it
-     * @throws ClusterException {@code STORAGE} at the end if records of pins were unreadable
+     * @throws org.pinion.spi.ClusterException {@code STORAGE} at the end if records of pins were unreadable
      */
     void verifyBlocks(Report report) throws IOException;
 
