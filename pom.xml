@@ -110,6 +110,7 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
     <pinion.test.jvm>-XX:+UseSerialGC</pinion.test.jvm>
+    <pinion.errorprone>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsGetClass:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finalize:ERROR</pinion.errorprone>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
@@ -698,7 +699,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsGetClass:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finalize:ERROR</arg>
+                  <arg>${pinion.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -718,6 +719,20 @@
               <id>default-testCompile</id>
               <configuration>
                 <proc>none</proc>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <!-- Set by the profile lint-tests. -->
+                  <arg>${pinion.test.lint}</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                </annotationProcessorPaths>
               </configuration>
             </execution>
           </executions>
@@ -884,12 +899,76 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
   </build>
 
   <profiles>
+    <!--
+      Error Prone for the test sources that etc/build/lint-exempt.txt does not list. Loading it takes most of a second,
+      so a module without such sources gets an argument without effect in its place.
+    -->
+    <profile>
+      <id>lint-tests</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>select-linted-tests</id>
+                <phase>process-test-sources</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <property name="lint.module" location="${project.basedir}" relative="true" basedir="${maven.multiModuleProjectDirectory}" />
+                    <pathconvert property="lint.sources" pathsep="|" dirsep="/" setonempty="false">
+                      <fileset dir="${maven.multiModuleProjectDirectory}" excludesfile="${maven.multiModuleProjectDirectory}/etc/build/lint-exempt.txt">
+                        <include name="${lint.module}/src/test/java/**/*.java" />
+                      </fileset>
+                      <regexpmapper from=".*/(src/test/java/.*)" to="\1" handledirsep="true" />
+                    </pathconvert>
+                    <condition property="lint.argument" value="${pinion.errorprone} -XepExcludedPaths:(?!.*/(${lint.sources})).*" else="-proc:none">
+                      <isset property="lint.sources" />
+                    </condition>
+                    <echo file="${project.build.directory}/lint.properties" message="pinion.test.lint=${lint.argument}" />
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <executions>
+              <execution>
+                <id>read-lint-argument</id>
+                <phase>process-test-resources</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <override>false</override>
+                  <files>
+                    <file>${project.build.directory}/lint.properties</file>
+                  </files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Quick loops while writing: the compiler's own warnings only. -->
     <profile>
       <id>fast</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
+        <pinion.test.lint>-proc:none</pinion.test.lint>
       </properties>
       <build>
         <pluginManagement>
