@@ -14,6 +14,7 @@
 package org.pinion.libp2p.bitswap;
 
 import java.util.concurrent.CompletionException;
+import org.pinion.libp2p.api.NetworkException;
 
 /** Small help with failures of stages. */
 final class NetworkErrors {
@@ -25,5 +26,10 @@ final class NetworkErrors {
 
     static String message(Throwable error) {
         return String.valueOf(cause(error).getMessage());
+    }
+
+    /** Whether a stream was reset, while its connection may live on. */
+    static boolean isReset(Throwable error) {
+        return cause(error) instanceof NetworkException known && known.reason() == NetworkException.Reason.RESET;
     }
 }

@@ -112,6 +112,12 @@ final class Partners {
         }
 
         @Override
+        public void interrupted(WantSender sender) {
+            table.repeatTo(sender.peer());
+            flushSoon();
+        }
+
+        @Override
         public void failed(WantSender sender) {
             Partner partner = partners.get(sender.peer());
             if (partner == null || partner.sender != sender) {

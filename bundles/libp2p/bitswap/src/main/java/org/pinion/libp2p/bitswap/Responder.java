@@ -54,6 +54,8 @@ final class Responder {
     private long aheadBytes;
     private long progressAt;
     private @Nullable CompletableFuture<Stream> stream;
+    /** The last stream that was reset because the peer stopped reading. */
+    private @Nullable CompletableFuture<Stream> abandoned;
 
     Responder(PeerId peer, Responders shared) {
         this.peer = peer;
@@ -167,7 +169,21 @@ final class Responder {
             to = stream == null ? open() : stream;
         }
         shared.held(bytes);
+        transmit(to, answer, bytes, to.isDone());
+    }
+
+    /**
+     * Writes a message. A reset that follows the peer's half-close shows only when a write fails, so a message that fails on
+     * a stream that was open before ({@code reused}) is sent once more on a new one.
+     */
+    private void transmit(CompletableFuture<Stream> to, Answer answer, long bytes, boolean reused) {
         to.thenCompose(opened -> write(opened, answer)).whenComplete((done, error) -> {
+            CompletableFuture<Stream> next =
+                    error != null && reused && NetworkErrors.isReset(error) ? replace(to) : null;
+            if (next != null) {
+                transmit(next, answer, bytes, false);
+                return;
+            }
             synchronized (this) {
                 aheadBytes -= bytes;
                 progressAt = shared.nanoTime();
@@ -179,6 +195,16 @@ final class Responder {
                 failed(to, error);
             }
         });
+    }
+
+    /** The stream that follows a broken one; null if there is none to come, because we gave the peer up. */
+    private synchronized @Nullable CompletableFuture<Stream> replace(CompletableFuture<Stream> broken) {
+        if (closed || broken == abandoned) {
+            return null;
+        }
+        forget(broken);
+        broken.thenAccept(opened -> opened.reset(Stream.RESET_NONE));
+        return stream == null ? open() : stream;
     }
 
     private CompletionStage<Void> write(Stream stream, Answer answer) {
@@ -194,9 +220,11 @@ final class Responder {
                 shared.host().newStream(peer, Dialect.PROTOCOLS).toCompletableFuture();
         stream = opening;
         opening.thenAccept(opened -> opened.read().whenComplete((data, error) -> {
-            // the peer never writes here: it gave the stream up
-            forget(opening);
-            opened.reset(Stream.RESET_NONE);
+            // The peer never writes here. EOF is only a half-close: Helia sends it at once and goes on reading.
+            if (error != null || data.isPresent()) {
+                forget(opening);
+                opened.reset(Stream.RESET_NONE);
+            }
         }));
         return opening;
     }
@@ -224,6 +252,7 @@ final class Responder {
         CompletableFuture<Stream> slow;
         synchronized (this) {
             slow = aheadBytes > 0 && now - progressAt > maxNanos ? stream : null;
+            abandoned = slow == null ? abandoned : slow;
         }
         if (slow != null) {
             ledger.clear();

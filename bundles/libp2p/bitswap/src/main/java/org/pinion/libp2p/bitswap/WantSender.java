@@ -39,6 +39,9 @@ final class WantSender {
     private final Events events;
     private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
     private @Nullable Stream stream;
+    /** Whether a message was handed to {@link #stream} before. */
+    private boolean used;
+
     private boolean closed;
     private long busySince;
 
@@ -56,6 +59,9 @@ final class WantSender {
     interface Events {
         /** The next message can be sent. */
         void ready(WantSender sender);
+
+        /** The stream was reset and a message lost; the next one opens a new stream and has to repeat all wants. */
+        void interrupted(WantSender sender);
 
         /** Nothing can be sent any more; called once, the sender is closed. */
         void failed(WantSender sender);
@@ -115,16 +121,17 @@ final class WantSender {
             opened.reset(Stream.RESET_NONE);
         } else {
             stream = opened;
+            used = false;
             events.ready(this);
             watch(opened);
         }
     }
 
-    /** The peer never writes here: what is read means that it gave the stream up. */
+    /** The peer never writes here. EOF is only a half-close: Helia sends it at once and goes on reading. */
     private void watch(Stream watched) {
         watched.read()
                 .whenComplete((data, error) -> lane.executeAlways(() -> {
-                    if (stream == watched) {
+                    if (stream == watched && (error != null || data.isPresent())) {
                         fail(error);
                     }
                 }));
@@ -132,17 +139,26 @@ final class WantSender {
 
     private void write(Stream to, List<Want> wants) {
         ByteBuffer frame = BitswapCodec.frame(BitswapMessage.wants(wants), Dialect.of(to.protocol()));
+        boolean reused = used;
+        used = true;
         to.write(frame).whenComplete((done, error) -> {
             // mostly there is no more to send, and the lane can sleep on
             if (error != null || !state.compareAndSet(State.BUSY, State.IDLE)) {
-                lane.executeAlways(() -> written(error));
+                lane.executeAlways(() -> written(error, reused));
             }
         });
     }
 
-    private void written(@Nullable Throwable error) {
+    private void written(@Nullable Throwable error, boolean reused) {
         state.set(State.IDLE);
-        if (error != null) {
+        Stream broken = stream;
+        if (error != null && reused && broken != null && NetworkErrors.isReset(error)) {
+            // A reset that follows a half-close shows only here. Peers reset idle streams, so this is no reason to back
+            // off.
+            stream = null;
+            broken.reset(Stream.RESET_NONE);
+            events.interrupted(this);
+        } else if (error != null) {
             fail(error);
         } else {
             events.ready(this);

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -191,6 +192,14 @@ final class WantTable {
             }
         }
         fill(now);
+    }
+
+    /** Sends a peer all its wants again, because some may have been lost. */
+    void repeatTo(PeerId id) {
+        WantPeer peer = peers.get(id);
+        if (peer != null) {
+            peer.hashes().stream().map(wants::get).filter(Objects::nonNull).forEach(peer::askAgain);
+        }
     }
 
     // ---- placing ----

@@ -392,6 +392,64 @@ class BitswapTest {
         });
     }
 
+    /** A peer that half-closes each incoming stream and goes on reading, as Helia does. */
+    private final class HalfClosingPeer {
+        final Host host = host();
+        final BlockingQueue<Stream> streams = new LinkedBlockingQueue<>();
+        final BlockingQueue<BitswapMessage> messages = new LinkedBlockingQueue<>();
+
+        HalfClosingPeer(Node other) throws IOException {
+            host.handle(Dialect.PROTOCOLS.get(0), stream -> {
+                streams.add(stream);
+                stream.closeWrite().thenRun(() -> readAll(new MessageReader(stream, 4 << 20), messages));
+            });
+            connect(host, other.host);
+        }
+
+        /** Resets the one stream that was opened so far, and waits until the other side has seen that. */
+        void resetStream(Node other) {
+            take(streams).reset(Stream.RESET_NONE);
+            assertThat(streams).as("further streams").isEmpty();
+            Stream ping = await(host.newStream(other.host.id(), List.of("/ipfs/ping/1.0.0")));
+            await(ping.write(ByteBuffer.allocate(32)));
+            await(ping.read());
+        }
+    }
+
+    @Test
+    void aPeerThatHalfClosesGetsAllBlocksAlsoAfterItResetsTheIdleStream() throws Exception {
+        Node node = new Node();
+        HalfClosingPeer peer = new HalfClosingPeer(node);
+        List<Want> wants = new ArrayList<>();
+        for (int i = 0; i < 7; i++) {
+            wants.add(new Want(node.store.put(data(i, 1 << 20)), 1, false, false, true));
+        }
+        Stream out = await(peer.host.newStream(node.host.id(), Dialect.PROTOCOLS));
+        write(out, BitswapMessage.wants(wants.subList(0, 6)));
+        for (int i = 0; i < 6; i++) {
+            assertThat(take(peer.messages).blocks()).hasSize(1);
+        }
+
+        peer.resetStream(node);
+        write(out, BitswapMessage.wants(wants.subList(6, 7)));
+        assertThat(take(peer.messages).blocks().get(0).data()).isEqualTo(data(6, 1 << 20));
+    }
+
+    @Test
+    void aPeerThatHalfClosesGetsAllWantsAlsoAfterItResetsTheIdleStream() throws Exception {
+        Node node = new Node();
+        HalfClosingPeer peer = new HalfClosingPeer(node);
+        List<CompletableFuture<byte[]>> waiting = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            waiting.add(node.exchange.get(cid(data(i, 10)), LONG));
+            assertThat(take(peer.messages).wants()).extracting(Want::cid).containsExactly(cid(data(i, 10)));
+        }
+
+        peer.resetStream(node);
+        waiting.add(node.exchange.get(cid(data(3, 10)), LONG));
+        assertThat(take(peer.messages).wants()).hasSameSizeAs(waiting);
+    }
+
     @Test
     void wantsAreAnsweredAsTheReferenceExpects() throws Exception {
         Node node = new Node();
