@@ -41,5 +41,11 @@
       <artifactId>jackson-databind</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- the messages of a crowd -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -55,5 +55,18 @@
       <scope>compile</scope>
       <optional>true</optional>
     </dependency>
+    <!-- for the package crowd only -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.libp2p.api</artifactId>
+      <scope>compile</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <scope>compile</scope>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 </project>

@@ -38,7 +38,7 @@ public final class KuboNode implements AutoCloseable {
     private final Map<String, String> environment;
     private final int apiPort = TestPeer.freePort();
     private final int swarmPort = TestPeer.freePort();
-    private final ForeignProcess daemon;
+    private ForeignProcess daemon;
 
     /** Starts {@code binary}, Kubo's {@code ipfs}; it may not answer yet, see {@link #awaitReady}. */
     public KuboNode(Path binary, Path folder) throws IOException {
@@ -75,6 +75,18 @@ public final class KuboNode implements AutoCloseable {
                 () -> Rest.send("POST", apiPort, "/api/v0/id").status() == 200 ? "" : "no answer",
                 daemon::log);
         return this;
+    }
+
+    /** Stops the daemon in order, starts it again and waits until it responds. */
+    public KuboNode restart() throws IOException {
+        daemon.close();
+        daemon = ForeignProcess.start(folder, environment, List.of(binary.toString(), "daemon"));
+        return awaitReady();
+    }
+
+    /** The daemon's process id. */
+    public long pid() {
+        return daemon.pid();
     }
 
     /** Whether this node itself has a block, without asking others. */
