@@ -18,13 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.TextFile;
+import org.pinion.spi.datastore.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,40 +83,14 @@ final class PeerFile {
     }
 
     private void replace(String text) throws IOException {
-        // a link leads to where an operator wants the file
-        Path target = Files.exists(file) ? file.toRealPath() : file;
-        Path part = target.resolveSibling(target.getFileName() + ".part");
         try {
-            // Without fsync a power loss can leave the new name with an empty file.
-            Files.writeString(
-                    part,
-                    text,
-                    StandardCharsets.UTF_8,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
-            keepPermissions(target, part);
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.replace(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
-            Files.deleteIfExists(part);
             // a file that is mounted by itself, or whose folder is not ours, can only be written in place
-            if (!Files.isWritable(target)) {
+            if (!Files.isWritable(file)) {
                 throw e;
             }
-            Files.writeString(target, text, StandardCharsets.UTF_8);
-        }
-    }
-
-    private static void keepPermissions(Path from, Path to) throws IOException {
-        if (!Files.exists(from)) {
-            return;
-        }
-        try {
-            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(from);
-            Files.setPosixFilePermissions(to, permissions);
-        } catch (UnsupportedOperationException e) {
-            LOG.debug("this file system has no permissions to keep: {}", e.toString());
+            Files.writeString(file, text, StandardCharsets.UTF_8);
         }
     }
 }
