@@ -14,6 +14,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- While one test waits for its peers, another can use the processors. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 /** Waits for conditions outside this process, which cannot notify it. */
 public final class Await {
     private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(400);
 
     private Await() {}
 
@@ -39,6 +40,7 @@ public final class Await {
         long end = System.nanoTime() + deadline.toNanos();
         String last;
         do {
+            long began = System.nanoTime();
             try {
                 last = condition.missing();
             } catch (Exception failed) {
@@ -47,7 +49,8 @@ public final class Await {
             if (last.isEmpty()) {
                 return;
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            // A condition that starts a program would otherwise take a whole processor from what it waits for.
+            LockSupport.parkNanos(Math.max(PAUSE.toNanos(), Math.min(System.nanoTime() - began, MAX_PAUSE.toNanos())));
         } while (System.nanoTime() < end);
         throw new AssertionError(
                 "not within " + deadline.toSeconds() + " s: " + what + "; last seen: " + last + "\n" + details.get());

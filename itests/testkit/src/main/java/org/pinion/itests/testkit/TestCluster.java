@@ -14,6 +14,7 @@
 package org.pinion.itests.testkit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,8 @@ public final class TestCluster implements AutoCloseable {
     public static final String SECRET = "0123456789abcdef".repeat(4);
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<TestPeer> peers = new ArrayList<>();
 
@@ -88,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
                 cid + " is " + status + " on " + count + " peers, as " + asked.name() + " sees it",
                 LIMIT,
                 () -> {
-                    JsonNode answer = asked.ctlJson("status", cid);
+                    JsonNode answer = JSON.readTree(asked.get("/pins/" + cid).body());
                     long found = 0;
                     for (JsonNode peer : answer.path("peer_map")) {
                         found += peer.path("status").asText().equals(status) ? 1 : 0;

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,10 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -44,10 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One cluster peer: a folder of its own and, while it runs, one daemon process. Not for several threads. */
 public final class TestPeer implements AutoCloseable {
-    private static final int FIRST_PORT = 12_000;
-    private static final int PORTS_END = 32_000;
-    private static final int PORT_TRIES = 100;
-    private static final Set<Integer> PORTS_GIVEN = ConcurrentHashMap.newKeySet();
     private static final Duration START = Duration.ofSeconds(60);
     private static final Duration STOP = Duration.ofSeconds(30);
     private static final List<String> APIS = List.of("restapi", "ipfsproxy", "pinsvcapi", "kuborpc", "gateway");
@@ -57,6 +49,7 @@ public final class TestPeer implements AutoCloseable {
     private final String name;
     private final Path folder;
     private final Map<String, String> environment = new TreeMap<>();
+    private boolean hurried;
     private int apiPort;
     private int clusterPort;
     private int ipfsPort;
@@ -76,6 +69,7 @@ public final class TestPeer implements AutoCloseable {
 
     /** Makes the files with an embedded IPFS node, free loopback ports, short intervals, and what {@code change} does. */
     public TestPeer init(String secret, Consumer<ObjectNode> change) {
+        hurried = true;
         return initUnhurried(secret, json -> {
             hurry(json, "1s");
             change.accept(json);
@@ -219,6 +213,10 @@ public final class TestPeer implements AutoCloseable {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
+        if (hurried && !environment.containsKey("PINION_COMPILER")) {
+            // A test's peer lives for seconds, too short for the optimizing compiler to earn back its CPU time.
+            builder.environment().putIfAbsent("PINION_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        }
         builder.environment().putAll(environment);
         try {
             Files.writeString(logFile(), "--- start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -407,23 +405,11 @@ public final class TestPeer implements AutoCloseable {
     }
 
     /**
-     * A port that was free a moment ago, below those that systems give to outgoing connections. None comes twice in a
-     * process: its first taker may not listen yet, or be between a stop and a start.
+     * A port that was free a moment ago, below those that systems give to outgoing connections. None comes twice in the
+     * test processes that run: its first taker may not listen yet, or be between a stop and a start.
      */
     public static int freePort() {
-        IOException last = new IOException("no port was tried");
-        for (int i = 0; i < PORT_TRIES; i++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, PORTS_END);
-            if (!PORTS_GIVEN.add(port)) {
-                continue;
-            }
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (IOException taken) {
-                last = taken;
-            }
-        }
-        throw new UncheckedIOException(last);
+        return FreePorts.reserve();
     }
 
     /** Ends the daemon if it runs. */

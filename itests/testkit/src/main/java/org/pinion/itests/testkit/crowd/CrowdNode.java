@@ -93,7 +93,7 @@ public abstract class CrowdNode implements AutoCloseable {
         Await.until(
                 "the node has joined the DHT",
                 Duration.ofSeconds(30),
-                () -> connections() >= MIN_CONNECTIONS ? "" : connections() + " connections",
+                () -> connections() >= MIN_CONNECTIONS ? "" : "fewer than " + MIN_CONNECTIONS + " connections",
                 this::log);
         return this;
     }

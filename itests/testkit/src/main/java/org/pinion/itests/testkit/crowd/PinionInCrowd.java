@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -64,7 +65,10 @@ final class PinionInCrowd extends CrowdNode {
 
     @Override
     public String log() {
-        return peer.log();
+        return peer.log()
+                .lines()
+                .filter(line -> !line.contains("\tkuborpclog\t"))
+                .collect(Collectors.joining("\n"));
     }
 
     @Override
