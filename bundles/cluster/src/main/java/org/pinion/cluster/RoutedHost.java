@@ -177,6 +177,11 @@ final class RoutedHost implements Host {
     }
 
     @Override
+    public Registration retain(PeerId peer) {
+        return host.retain(peer);
+    }
+
+    @Override
     public CompletionStage<List<Multiaddr>> resolve(Multiaddr address) {
         return host.resolve(address);
     }

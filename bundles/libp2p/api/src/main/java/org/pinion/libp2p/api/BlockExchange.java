@@ -37,6 +37,20 @@ public interface BlockExchange extends AutoCloseable {
         return get(cid, timeout);
     }
 
+    /**
+     * Marks a peer as a likely source, such as a provider, an origin or a cluster member, until the result is closed. While
+     * it is connected it is asked for every missing block at once, however many other peers there are. Calls are counted.
+     * The peer is not dialed.
+     */
+    default Registration prefer(PeerId peer) {
+        return () -> {};
+    }
+
+    /** Whether a call of {@code get} still waits for a block; true if the exchange cannot tell. */
+    default boolean isWanted(Cid cid) {
+        return true;
+    }
+
     /** Tells that a block is in the blockstore now: peers that wait for it get it, and so do waiting calls of get. */
     void haveNewBlock(Cid cid);
 

@@ -18,14 +18,14 @@ import java.time.Duration;
 /**
  * Bounds of a host's connections.
  *
- * @param lowWater connections that are kept when trimming
+ * @param lowWater connections that are kept when trimming, besides those that are protected, retained or within the grace
  * @param highWater connections from which on trimming starts
  * @param grace age below which a connection is never trimmed
  * @param maxInboundPerPeer inbound connections of one peer; more are closed
  * @param maxStreamsPerConnection inbound streams that are open at once on one connection; more are reset
  * @param maxPendingDials dials under way at once; more wait their turn up to the dial timeout
  * @param maxReceivedBytes received bytes that may wait for readers, on all streams together; 0 = an eighth of the heap
- * @param maxConnections connections at once, beyond which inbound ones are refused; 0 = twice the high water
+ * @param maxConnections connections at once, beyond which inbound ones of unprotected peers are refused; 0 = twice the high water
  */
 public record ConnectionLimits(
         int lowWater,

@@ -59,9 +59,18 @@ public interface Dialer {
 
     /**
      * Keeps the connections of a peer when there are too many, until the result is closed. A peer that is protected
-     * several times is so until all of them are closed.
+     * several times is so until all of them are closed. This is for peers that the operator chose: the host also believes
+     * the address at which they see it, and keeps their dial backoff short. For others use {@link #retain}.
      */
     default Registration protect(PeerId peer) {
+        return () -> {};
+    }
+
+    /**
+     * Exempts the connections of a peer from trimming while they are in use, until the result is closed. Unlike {@link
+     * #protect} it implies no trust. Calls are counted, and the caller bounds how many peers it retains.
+     */
+    default Registration retain(PeerId peer) {
         return () -> {};
     }
 

@@ -15,8 +15,10 @@ package org.pinion.libp2p.host;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -69,7 +71,11 @@ final class Connector {
             return CompletableFuture.completedFuture(open);
         }
         if (open == null) {
-            return dials.dial(peer, peerstore.addresses(peer)).thenApply(connection -> connection);
+            // a dial tries only so many addresses, and the caller's are fresher than the stored ones
+            Set<Multiaddr> known = new LinkedHashSet<>();
+            addresses.forEach(address -> known.add(address.withoutPeerId()));
+            known.addAll(peerstore.addresses(peer));
+            return dials.dial(peer, List.copyOf(known)).thenApply(connection -> connection);
         }
         List<Multiaddr> direct = direct(peer);
         return direct.isEmpty()

@@ -136,7 +136,7 @@ final class NettyHost implements Host {
         this.observed = new ObservedAddresses(
                 System::nanoTime, listeners::isOwnPort, peer -> settings.secret() != null || swarm.isProtected(peer));
         this.relays = new RelayClient(group, new Relays());
-        this.reservations = new Reservations(relays, group, clock, counts, this::addressesChanged);
+        this.reservations = new Reservations(relays, group, clock, counts, swarm::retain, this::addressesChanged);
         this.announced =
                 new Announced(settings.announce(), settings.noAnnounce(), listeners::addresses, this::foundAddresses);
         SelfDescription self = new SelfDescription(
@@ -298,6 +298,11 @@ final class NettyHost implements Host {
     @Override
     public Registration protect(PeerId peer) {
         return swarm.protect(peer);
+    }
+
+    @Override
+    public Registration retain(PeerId peer) {
+        return swarm.retain(peer);
     }
 
     @Override

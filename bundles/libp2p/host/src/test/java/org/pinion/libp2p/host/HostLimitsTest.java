@@ -20,7 +20,10 @@ import static org.pinion.libp2p.host.TestHosts.connect;
 import static org.pinion.libp2p.host.TestHosts.settings;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -111,6 +114,63 @@ class HostLimitsTest {
                 .extracting(Connection::remotePeer)
                 .isEqualTo(first.id());
         assertThatThrownBy(() -> FEW.withResources(-1, 0)).hasMessageContaining("received bytes -1");
+    }
+
+    @Test
+    void aBurstOfYoungConnectionsDisplacesNoOlderOneAndIsTrimmedWhenItsGraceEnds() throws Exception {
+        Host hub = hub(new ConnectionLimits(2, 3, Duration.ofSeconds(2), 8, 100, 8).withResources(0, 100));
+        List<Host> burst = List.of(hosts.open(), hosts.open(), hosts.open(), hosts.open(), hosts.open());
+        List<PeerId> old = List.of(connected(hub).id(), connected(hub).id());
+        assertThat(events.poll(2100, TimeUnit.MILLISECONDS)).isNull();
+
+        burst.stream()
+                .map(each -> hub.connect(each.id(), each.listenAddresses()))
+                .toList()
+                .forEach(TestHosts::await);
+        assertThat(hub.connections()).extracting(Connection::remotePeer).containsAll(old);
+
+        TestHosts.until(() -> hub.connections().size() == 2);
+    }
+
+    @Test
+    void protectedAndRetainedPeersGetInBeyondTheHardLimit() throws Exception {
+        Host hub = hub(new ConnectionLimits(10, 20, Duration.ofMinutes(1), 8, 100, 8).withResources(0, 1));
+        connected(hub);
+        Host peering = hosts.open();
+        Host member = hosts.open();
+        hub.protect(peering.id());
+        hub.retain(member.id());
+
+        for (Host each : List.of(peering, member)) {
+            connect(each, hub);
+            assertThat(next()).isEqualTo("connected " + each.id());
+        }
+    }
+
+    @Test
+    void aNewAddressJoinsADialThatWaitsAtASilentOne() throws Exception {
+        Host dialer = hosts.open();
+        Host moved = hosts.open();
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            var first =
+                    dialer.connect(moved.id(), List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + silent.getLocalPort())));
+
+            assertThat(connect(dialer, moved)).isSameAs(await(first));
+        }
+    }
+
+    @Test
+    void aSilentAddressBacksOff() throws Exception {
+        Host dialer = hosts.open();
+        dialer.limit(ConnectionLimits.DEFAULT, Duration.ofMillis(500));
+        PeerId peer = hosts.open().id();
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            List<Multiaddr> at = List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + silent.getLocalPort()));
+            assertThatThrownBy(() -> await(dialer.connect(peer, at))).hasMessageContaining("no answer within");
+            TestHosts.until(() -> dialer.lastFailure(peer).isPresent());
+
+            assertThatThrownBy(() -> await(dialer.connect(peer, at))).hasMessageContaining("it is dialed again in");
+        }
     }
 
     @Test

@@ -69,6 +69,9 @@ public final class RelayService implements StreamHandler, HostListener {
     private final @Nullable RelayLimit limit;
     private final Map<PeerId, Place> places = new LinkedHashMap<>();
     private final Map<PeerId, Integer> circuits = new HashMap<>();
+    /** Keeps the connections of the peers in {@link #circuits}. */
+    private final Map<PeerId, Registration> retentions = new HashMap<>();
+
     private final LongAdder passedBytes = new LongAdder();
     private final Counts counts;
 
@@ -165,7 +168,7 @@ public final class RelayService implements StreamHandler, HostListener {
                 return HopMessage.status(Status.RESERVATION_REFUSED);
             }
             places.put(
-                    peer, new Place(ip, now + PLACE_SECONDS, before == null ? host.protect(peer) : before.protection));
+                    peer, new Place(ip, now + PLACE_SECONDS, before == null ? host.retain(peer) : before.protection));
         }
         LOG.debug("{} has a place here", peer);
         List<Multiaddr> here = host.addresses().stream()
@@ -301,12 +304,18 @@ public final class RelayService implements StreamHandler, HostListener {
         }
         circuits.merge(source, 1, Integer::sum);
         circuits.merge(target, 1, Integer::sum);
+        retentions.computeIfAbsent(source, host::retain);
+        retentions.computeIfAbsent(target, host::retain);
         return true;
     }
 
     private synchronized void leave(PeerId source, PeerId target) {
         for (PeerId peer : List.of(source, target)) {
             circuits.computeIfPresent(peer, (key, count) -> count > 1 ? Integer.valueOf(count - 1) : null);
+            Registration retention = circuits.containsKey(peer) ? null : retentions.remove(peer);
+            if (retention != null) {
+                retention.close();
+            }
         }
     }
 }

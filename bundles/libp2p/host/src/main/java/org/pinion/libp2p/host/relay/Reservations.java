@@ -23,10 +23,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.HostListener;
+import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.host.counts.Counts;
 import org.pinion.libp2p.host.swarm.Addresses;
 import org.slf4j.Logger;
@@ -58,6 +60,9 @@ public final class Reservations implements HostListener {
         private final boolean found;
 
         private List<Multiaddr> announced = List.of();
+        /** Keeps the connection to the relay while it holds our reservation. */
+        private Registration retention = () -> {};
+
         private int failures;
         /** Grows with every attempt: timers of earlier ones do nothing. */
         private int attempt;
@@ -75,6 +80,7 @@ public final class Reservations implements HostListener {
     private final ScheduledExecutorService timers;
     private final Clock clock;
     private final Counts counts;
+    private final Function<PeerId, Registration> retain;
     private final Runnable onChange;
     private final Map<PeerId, Place> places = new LinkedHashMap<>();
     private volatile Consumer<PeerId> onLost = relay -> {};
@@ -82,11 +88,17 @@ public final class Reservations implements HostListener {
 
     /** With somebody who hears that {@link #addresses} has changed. */
     public Reservations(
-            RelayClient client, ScheduledExecutorService timers, Clock clock, Counts counts, Runnable onChange) {
+            RelayClient client,
+            ScheduledExecutorService timers,
+            Clock clock,
+            Counts counts,
+            Function<PeerId, Registration> retain,
+            Runnable onChange) {
         this.client = client;
         this.timers = timers;
         this.clock = clock;
         this.counts = counts;
+        this.retain = retain;
         this.onChange = onChange;
     }
 
@@ -271,6 +283,9 @@ public final class Reservations implements HostListener {
             }
             counts.moved(!place.announced.isEmpty(), !ours.isEmpty());
             place.announced = List.copyOf(ours);
+            Registration before = place.retention;
+            place.retention = ours.isEmpty() ? () -> {} : retain.apply(place.relay);
+            before.close();
         }
         onChange.run();
     }

@@ -179,12 +179,13 @@ public final class Dials implements PeerDial.Sockets {
             if (closed) {
                 return CompletableFuture.failedFuture(closedError());
             }
-            dial = dials.get(peer);
-            if (dial != null) {
-                return dial.result().copy();
-            }
             List<Multiaddr> usable = new ArrayList<>();
             NetworkException refusal = select(peer, addresses, usable);
+            dial = dials.get(peer);
+            if (dial != null) {
+                dial.add(usable);
+                return dial.result().copy();
+            }
             if (refusal == null && waiting.size() >= MAX_WAITING) {
                 refusal = new NetworkException(Reason.LIMIT, MAX_WAITING + " dials wait already, not dialing " + peer);
             }

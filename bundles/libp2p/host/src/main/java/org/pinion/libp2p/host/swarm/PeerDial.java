@@ -88,6 +88,7 @@ final class PeerDial {
     private static final long HEAD_START_BEFORE_RELAYS_MILLIS = 500;
 
     private static final int MAX_EXPANDED = 16;
+    private static final int MAX_ADDRESSES = 32;
 
     private final PeerId peer;
     private final Sockets sockets;
@@ -102,6 +103,12 @@ final class PeerDial {
     private final Set<Channel> channels = new HashSet<>();
     private final Set<CompletableFuture<MuxedConnection>> handshakes = new HashSet<>();
     private final CompletableFuture<MuxedConnection> result = new CompletableFuture<>();
+    /** All addresses that callers gave, tried or not. */
+    private final Set<Multiaddr> given;
+    /** Addresses at which a socket was opened. */
+    private final Set<Multiaddr> attempted = new HashSet<>();
+
+    private boolean started;
     private int running;
     private long begunNanos;
     private @Nullable ScheduledFuture<?> headStart;
@@ -109,6 +116,7 @@ final class PeerDial {
     PeerDial(PeerId peer, List<Multiaddr> addresses, Sockets sockets, BackOff backOff, EventExecutor loop) {
         this.peer = peer;
         this.untried = new ArrayDeque<>(ranked(addresses));
+        this.given = new HashSet<>(addresses);
         this.sockets = sockets;
         this.backOff = backOff;
         this.loop = loop;
@@ -130,8 +138,24 @@ final class PeerDial {
 
     void start() {
         loop.execute(() -> {
+            started = true;
             begunNanos = System.nanoTime();
             next();
+        });
+    }
+
+    /** Tries further addresses too, so that a peer that moved need not wait for the timeout at its old address. */
+    void add(List<Multiaddr> addresses) {
+        loop.execute(() -> {
+            boolean idle = started && untried.isEmpty() && resolved.isEmpty();
+            for (Multiaddr address : ranked(addresses)) {
+                if (given.size() < MAX_ADDRESSES && given.add(address)) {
+                    untried.add(address);
+                }
+            }
+            if (idle && !untried.isEmpty()) {
+                next();
+            }
         });
     }
 
@@ -140,6 +164,11 @@ final class PeerDial {
         loop.execute(() -> {
             NetworkException late =
                     new NetworkException(Reason.TIMEOUT, "no answer within " + timeout.toMillis() + " ms");
+            if (!result.isDone()) {
+                // silent addresses cost the most, so they back off like those that refuse
+                attempted.removeAll(failures.keySet());
+                attempted.forEach(address -> backOff.failed(peer, address));
+            }
             finish(null, late);
         });
     }
@@ -245,6 +274,7 @@ final class PeerDial {
             return;
         }
         sockets.tried(System.nanoTime() - begunNanos);
+        attempted.add(attempt.address());
         if (Addresses.quicTarget(attempt.address()).isPresent()) {
             connectOverQuic(attempt);
         } else {

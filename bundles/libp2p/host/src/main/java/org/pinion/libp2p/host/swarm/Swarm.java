@@ -18,19 +18,22 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.ConnectionLimits;
@@ -43,17 +46,21 @@ import org.slf4j.LoggerFactory;
 public final class Swarm {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.host");
 
+    private static final long TRIM_INTERVAL_SECONDS = 5;
+
     private volatile ConnectionLimits limits;
     /** One event loop: listeners hear everything in order, and no lock is held while they do. */
-    private final Executor notifier;
+    private final ScheduledExecutorService notifier;
 
     private final CopyOnWriteArrayList<HostListener> listeners = new CopyOnWriteArrayList<>();
     private final Map<PeerId, List<MuxedConnection>> connections = new HashMap<>();
     private final Map<PeerId, Integer> protections = new HashMap<>();
+    private final Map<PeerId, Integer> retentions = new HashMap<>();
     private int count;
+    private boolean trimScheduled;
     private boolean closed;
 
-    public Swarm(ConnectionLimits limits, Executor notifier) {
+    public Swarm(ConnectionLimits limits, ScheduledExecutorService notifier) {
         this.limits = limits;
         this.notifier = notifier;
     }
@@ -65,11 +72,10 @@ public final class Swarm {
 
     /** Adds a connection; false if it must be refused. */
     public boolean add(MuxedConnection connection) {
-        List<MuxedConnection> surplus = List.of();
         PeerId peer = connection.remotePeer();
         synchronized (this) {
             List<MuxedConnection> ofPeer = connections.getOrDefault(peer, List.of());
-            if (closed || (!connection.outbound() && isFull(ofPeer))) {
+            if (closed || (!connection.outbound() && isFull(peer, ofPeer))) {
                 return false;
             }
             List<MuxedConnection> now = new ArrayList<>(ofPeer);
@@ -79,20 +85,51 @@ public final class Swarm {
             if (ofPeer.isEmpty()) {
                 notify(listener -> listener.peerConnected(peer));
             }
-            if (count > limits.highWater()) {
-                surplus = surplus(connection);
+        }
+        trim(connection);
+        return true;
+    }
+
+    private boolean isFull(PeerId peer, List<MuxedConnection> ofPeer) {
+        long inbound = ofPeer.stream().filter(each -> !each.outbound()).count();
+        boolean expected = protections.containsKey(peer) || (ofPeer.isEmpty() && retentions.containsKey(peer));
+        return inbound >= limits.maxInboundPerPeer() || (count >= maxConnections() && !expected);
+    }
+
+    /** Closes what is too much above the high-water mark, and looks again later because the grace periods end. */
+    private void trim(@Nullable MuxedConnection newest) {
+        List<MuxedConnection> surplus;
+        synchronized (this) {
+            if (closed || count <= limits.highWater()) {
+                return;
+            }
+            surplus = surplus(newest);
+            if (count - surplus.size() > limits.highWater()) {
+                scheduleTrim();
             }
         }
         for (MuxedConnection each : surplus) {
             LOG.debug("closing {}: more than {} connections", each, limits.highWater());
             each.close(MuxedConnection.GARBAGE_COLLECTED, "there were too many connections");
         }
-        return true;
     }
 
-    private boolean isFull(List<MuxedConnection> ofPeer) {
-        long inbound = ofPeer.stream().filter(each -> !each.outbound()).count();
-        return inbound >= limits.maxInboundPerPeer() || count >= maxConnections();
+    private void scheduleTrim() {
+        if (trimScheduled) {
+            return;
+        }
+        trimScheduled = true;
+        Runnable again = () -> {
+            synchronized (this) {
+                trimScheduled = false;
+            }
+            trim(null);
+        };
+        try {
+            notifier.schedule(again, TRIM_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the host is closed, connections are not trimmed");
+        }
     }
 
     /** Connections at once, beyond which inbound ones are refused. */
@@ -103,37 +140,64 @@ public final class Swarm {
 
     /** Keeps the connections of a peer when others have to go; see {@link org.pinion.libp2p.api.Dialer#protect}. */
     public Registration protect(PeerId peer) {
+        return register(protections, peer);
+    }
+
+    /** The same without trusting the peer; see {@link org.pinion.libp2p.api.Dialer#retain}. */
+    public Registration retain(PeerId peer) {
+        return register(retentions, peer);
+    }
+
+    private Registration register(Map<PeerId, Integer> counts, PeerId peer) {
         synchronized (this) {
-            protections.merge(peer, 1, Integer::sum);
+            counts.merge(peer, 1, Integer::sum);
         }
         AtomicBoolean ended = new AtomicBoolean();
         return () -> {
             if (ended.compareAndSet(false, true)) {
                 synchronized (this) {
-                    protections.computeIfPresent(peer, (key, times) -> times == 1 ? null : times - 1);
+                    counts.computeIfPresent(peer, (key, times) -> times == 1 ? null : times - 1);
                 }
             }
         };
     }
 
-    /** True while somebody wants the connections of a peer to be kept. */
+    /** True while a peer is protected; being retained is not enough. */
     public synchronized boolean isProtected(PeerId peer) {
         return protections.containsKey(peer);
     }
 
-    /** What has to go to get down to the low water mark: with the fewest streams first, then the oldest. */
-    private List<MuxedConnection> surplus(MuxedConnection newest) {
+    /**
+     * The connections to close, those with the fewest streams first, then the oldest. As in go-libp2p only those that could be
+     * closed count towards the low-water mark: otherwise a burst of young connections would displace all older ones.
+     */
+    private List<MuxedConnection> surplus(@Nullable MuxedConnection newest) {
         long now = System.nanoTime();
-        return connections.values().stream()
+        List<MuxedConnection> open = connections.values().stream()
                 .flatMap(List::stream)
-                .filter(each -> !each.equals(newest)
+                .filter(MuxedConnection::isOpen)
+                .toList();
+        // closing the connection to a relay would cut the circuits that it carries
+        Set<PeerId> relays = new HashSet<>();
+        open.forEach(each ->
+                Addresses.relay(each.remoteAddress()).flatMap(Multiaddr::peerId).ifPresent(relays::add));
+        List<Candidate> candidates = open.stream()
+                .filter(each -> now - each.openedNanos() >= limits.grace().toNanos()
                         && !protections.containsKey(each.remotePeer())
-                        && now - each.openedNanos() >= limits.grace().toNanos())
-                .sorted(Comparator.comparingInt(MuxedConnection::streamCount)
-                        .thenComparingLong(each -> each.openedNanos() - now))
-                .limit(count - (long) limits.lowWater())
+                        && !retentions.containsKey(each.remotePeer())
+                        && !relays.contains(each.remotePeer()))
+                .map(each -> new Candidate(each, each.streamCount(), each.openedNanos() - now))
+                .toList();
+        return candidates.stream()
+                .sorted(Comparator.comparingInt(Candidate::streams).thenComparingLong(Candidate::openedNanos))
+                .map(Candidate::connection)
+                .filter(each -> !each.equals(newest))
+                .limit(Math.max(0, candidates.size() - limits.lowWater()))
                 .toList();
     }
+
+    /** A connection with a snapshot of its sort keys, because the number of streams changes during a sort. */
+    private record Candidate(MuxedConnection connection, int streams, long openedNanos) {}
 
     /** Forgets a connection that is closed; true if it was the last one of its peer. */
     public boolean remove(MuxedConnection connection) {

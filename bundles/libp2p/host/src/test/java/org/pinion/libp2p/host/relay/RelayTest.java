@@ -24,6 +24,7 @@ import static org.pinion.libp2p.host.TestHosts.until;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
+import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.HostSettings;
@@ -102,6 +104,33 @@ class RelayTest {
             assertThat(info).isNotNull();
         }
         return host;
+    }
+
+    @Test
+    void trimmingCutsNeitherAReservationNorACircuit() throws Exception {
+        Host relay = relay(settings(), null);
+        Host listener = behind(relay, settings());
+        Host dialer = hosts.open();
+        trimAllButTheNewest(listener);
+        assertThat(listener.connections()).extracting(Connection::remotePeer).contains(relay.id());
+
+        Connection circuit = await(dialer.connect(listener.id(), List.of(place(relay))));
+        dialer.retain(listener.id());
+        trimAllButTheNewest(dialer);
+        trimAllButTheNewest(relay);
+
+        assertThat(dialer.connections()).extracting(Connection::remotePeer).contains(relay.id());
+        assertThat(relay.connections()).extracting(Connection::remotePeer).contains(listener.id(), dialer.id());
+        assertThat(circuit.isOpen()).isTrue();
+    }
+
+    private void trimAllButTheNewest(Host host) throws IOException {
+        Duration dialTimeout = Duration.ofSeconds(10);
+        Connection idle = TestHosts.connect(host, hosts.open());
+        host.limit(ConnectionLimits.DEFAULT.withWater(0, 1, Duration.ZERO), dialTimeout);
+        TestHosts.connect(host, hosts.open());
+        assertThat(idle.isOpen()).isFalse();
+        host.limit(ConnectionLimits.DEFAULT, dialTimeout);
     }
 
     @Test
