@@ -74,6 +74,7 @@ final class Bitswap implements BlockExchange {
     private final Workers workers;
     private final Inbox inbox;
     private final Responders responders;
+    private final ActiveTransfers downloads;
 
     // owned by the lane
     private final WantTable table = new WantTable();
@@ -101,6 +102,7 @@ final class Bitswap implements BlockExchange {
         this.lane = executors.lane(name, MAX_QUEUED);
         this.workers = executors.workers(name + ".workers", WORKERS, MAX_WORK_QUEUED);
         this.partners = new Partners(host, lane, table, nanos);
+        this.downloads = new ActiveTransfers(host, nanos);
         this.inbox = new Inbox(settings, workers, new Messages(), nanos);
         this.responders = new Responders(host, blocks, settings, workers, new Responders.Parts(counters, nanos));
     }
@@ -185,6 +187,16 @@ final class Bitswap implements BlockExchange {
             result.completeExceptionally(closedError(cid.toString()));
         }
         return result;
+    }
+
+    @Override
+    public Registration prefer(PeerId peer) {
+        return partners.prefer(peer);
+    }
+
+    @Override
+    public boolean isWanted(Cid cid) {
+        return wanted.contains(cid.multihash());
     }
 
     @Override
@@ -317,6 +329,7 @@ final class Bitswap implements BlockExchange {
             boolean isWanted = table.onBlock(from, block.hash(), now());
             partners.delivered(from, bytes, isWanted || table.wasAskedFor(from, block.hash()));
             if (isWanted) {
+                downloads.touch(from);
                 counters.blocksReceived.increment();
                 counters.bytesReceived.add(bytes);
                 complete(block.hash(), block.data());
@@ -328,6 +341,9 @@ final class Bitswap implements BlockExchange {
             Multihash hash = presence.cid().multihash();
             if (presence.have()) {
                 table.onHave(from, hash, now());
+                if (table.wants(hash)) {
+                    downloads.touch(from);
+                }
             } else {
                 table.onDontHave(from, hash, now());
             }
@@ -343,6 +359,7 @@ final class Bitswap implements BlockExchange {
             table.tick(now);
             responders.tick(this::connected);
             partners.tick(now);
+            downloads.expire();
         } finally {
             lane.schedule(TICK, this::tick);
         }
@@ -370,6 +387,7 @@ final class Bitswap implements BlockExchange {
             registration.close();
         }
         responders.close();
+        downloads.close();
         inbox.close();
         lane.executeAlways(() -> {
             partners.close();

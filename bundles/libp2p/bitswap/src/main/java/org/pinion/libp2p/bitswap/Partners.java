@@ -18,12 +18,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
+import org.pinion.libp2p.api.Registration;
 import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +81,20 @@ final class Partners {
     /** How many there are. Any thread. */
     int count() {
         return count;
+    }
+
+    /** See {@link org.pinion.libp2p.api.BlockExchange#prefer}. Any thread. */
+    Registration prefer(PeerId peer) {
+        lane.executeAlways(() -> {
+            table.prefer(peer);
+            flushSoon();
+        });
+        AtomicBoolean ended = new AtomicBoolean();
+        return () -> {
+            if (!ended.getAndSet(true)) {
+                lane.executeAlways(() -> table.unprefer(peer));
+            }
+        };
     }
 
     /** A peer said which protocols it speaks. */

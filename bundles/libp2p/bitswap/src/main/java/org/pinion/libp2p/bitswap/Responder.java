@@ -169,6 +169,9 @@ final class Responder {
             to = stream == null ? open() : stream;
         }
         shared.held(bytes);
+        if (!answer.blocks.isEmpty()) {
+            shared.uploading(peer);
+        }
         transmit(to, answer, bytes, to.isDone());
     }
 

@@ -49,6 +49,7 @@ final class Responders {
     private final Map<PeerId, Responder> responders = new ConcurrentHashMap<>();
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicBoolean someWait = new AtomicBoolean();
+    private final ActiveTransfers uploads;
     private volatile boolean closed;
 
     Responders(Host host, ExchangeBlockstore blocks, ExchangeSettings settings, Workers workers, Parts parts) {
@@ -58,6 +59,7 @@ final class Responders {
         this.workers = workers;
         this.counters = parts.counters();
         this.nanos = parts.nanos();
+        this.uploads = new ActiveTransfers(host, nanos);
     }
 
     /** Counters and clock. */
@@ -109,6 +111,7 @@ final class Responders {
      * @param connections who is connected; looked at after the peers, so that nobody who comes meanwhile is forgotten
      */
     void tick(Supplier<Set<PeerId>> connections) {
+        uploads.expire();
         Map<PeerId, Responder> before = Map.copyOf(responders);
         Set<PeerId> connected = connections.get();
         before.forEach((peer, responder) -> {
@@ -123,6 +126,7 @@ final class Responders {
 
     void close() {
         closed = true;
+        uploads.close();
         responders.keySet().forEach(this::remove);
     }
 
@@ -144,6 +148,10 @@ final class Responders {
         if (heldBytes.addAndGet(-bytes) < MAX_HELD_BYTES && someWait.getAndSet(false)) {
             responders.values().forEach(Responder::kick);
         }
+    }
+
+    void uploading(PeerId peer) {
+        uploads.touch(peer);
     }
 
     Host host() {

@@ -37,6 +37,8 @@ final class WantPeer {
     private static final double GOOD = 0.5;
 
     final PeerId id;
+    /** Rises with each peer that connects, from 1. */
+    final long serial;
     /** Whether it answers with have and don't-have. */
     final boolean presences;
     /** Wants that the peer knows or will be told; true if it was asked for the block itself. */
@@ -52,7 +54,8 @@ final class WantPeer {
     private double score;
     private long heardAt;
 
-    WantPeer(PeerId id, boolean presences, long now) {
+    WantPeer(PeerId id, long serial, boolean presences, long now) {
+        this.serial = serial;
         this.id = id;
         this.presences = presences;
         this.heardAt = now;
@@ -120,8 +123,9 @@ final class WantPeer {
 
     /** Says the same again, in case it was lost. */
     void askAgain(Wanted want) {
-        Boolean asBlock = wants.get(want.hash);
-        if (asBlock != null) {
+        Boolean was = wants.get(want.hash);
+        if (was != null) {
+            boolean asBlock = was || !presences;
             outgoing.put(want.hash, new Want(want.cid, want.priority, false, !asBlock, presences && asBlock));
         }
     }

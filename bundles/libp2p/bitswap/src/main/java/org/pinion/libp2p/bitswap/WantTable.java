@@ -18,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,23 +33,27 @@ import org.pinion.ipld.multiformats.PeerId;
  * is to be sent piles up in the {@link WantPeer}s.
  *
  * <p>Peers that delivered are asked for blocks directly, the least busy first, so that a DAG comes from all who have it.
- * When there are none, all peers are asked whether they have the block, and the first that says so is asked for it. A
+ * When there are none, a {@link WantBroadcast} asks who has the block, and the first that says so is asked for it. A
  * peer that has not keeps the want and answers when it gets the block.
  */
 final class WantTable {
     static final Duration STALLED = Duration.ofSeconds(10);
     static final Duration REPEAT = Duration.ofSeconds(30);
-    /** Peers that are asked whether they have a block. */
-    static final int MAX_ASKED = 64;
+    /** How long a silent peer that was only guessed to have a block keeps the others from being asked. */
+    static final Duration GUESS_TIMEOUT = Duration.ofSeconds(2);
+    /** Wrong guesses after which a want is broadcast; each costs a round trip. */
+    private static final int MAX_GUESSES = 2;
     /** Wants that are looked at for one that fits the room that came free. */
     private static final int MAX_SCAN = 32;
     /** One want in so many is also shown to a peer that has not delivered yet, to find more sources. */
     private static final int EXPLORE = 16;
 
     private final Map<Multihash, Wanted> wants = new LinkedHashMap<>();
-    private final Map<PeerId, WantPeer> peers = new HashMap<>();
+    private final Map<PeerId, WantPeer> peers = new LinkedHashMap<>();
+    private final WantBroadcast broadcast = new WantBroadcast(peers.values());
     private final Deque<Wanted> queue = new ArrayDeque<>();
     private int nextPriority = Integer.MAX_VALUE;
+    private long serials;
     private int untilExplore = EXPLORE;
 
     // ---- wants ----
@@ -120,14 +123,17 @@ final class WantTable {
             return;
         }
         peer.heard(now);
-        if (want == null || !want.asked.contains(peer)) {
+        // the answer of a peer whose turn is over counts too
+        if (want == null || !(want.asked.contains(peer) || (peer.hasRoom() && peer.answersWithdrawn(hash)))) {
             return;
         }
         want.missing.remove(peer);
         peer.promising();
-        if (want.from == null && peer.hasRoom()) {
-            askForBlock(want, peer, now);
-        } else if (want.from != peer && !want.holders.contains(peer)) {
+        if (want.from == peer) {
+            want.promised = true;
+        } else if (peer.hasRoom() && (want.from == null || isOverdueGuess(want, now))) {
+            askHolder(want, peer, now);
+        } else if (!want.holders.contains(peer)) {
             want.holders.add(peer);
             enqueue(want);
         }
@@ -158,18 +164,31 @@ final class WantTable {
         if (peers.containsKey(id)) {
             return;
         }
-        WantPeer peer = new WantPeer(id, presences, now);
+        WantPeer peer = new WantPeer(id, ++serials, presences, now);
         peers.put(id, peer);
         for (Wanted want : wants.values()) {
             WantPeer from = want.from;
             if (from == null && !want.queued) {
                 place(want, now);
-            } else if (from != null && !from.good() && peer.hasRoomForHave()) {
+            } else if (broadcast.isPreferred(peer) || (from != null && !from.good())) {
                 // who was asked because there was nobody else may not have it
-                want.asked.add(peer);
-                peer.ask(want, false);
+                WantBroadcast.ask(want, peer);
             }
         }
+    }
+
+    /** Marks a likely source, connected or not; it is asked for all that is missing. Calls are counted. */
+    void prefer(PeerId id) {
+        broadcast.prefer(id);
+        WantPeer peer = peers.get(id);
+        if (peer != null) {
+            wants.values().forEach(want -> WantBroadcast.ask(want, peer));
+        }
+    }
+
+    /** Takes one call of {@link #prefer} back. */
+    void unprefer(PeerId id) {
+        broadcast.unprefer(id);
     }
 
     /** A peer is gone, or could not be sent to. */
@@ -185,6 +204,7 @@ final class WantTable {
             }
             want.asked.remove(peer);
             want.missing.remove(peer);
+            want.rotation.remove(peer);
             want.holders.remove(peer);
             if (want.from == peer) {
                 want.from = null;
@@ -214,7 +234,11 @@ final class WantTable {
         }
         WantPeer holder = holder(want);
         if (holder != null) {
-            askForBlock(want, holder, now);
+            askHolder(want, holder, now);
+            return;
+        }
+        if (want.missing.size() >= MAX_GUESSES && want.holders.isEmpty()) {
+            broadcast.send(want);
             return;
         }
         boolean goodButFull = false;
@@ -233,7 +257,7 @@ final class WantTable {
         } else if (goodButFull || !want.holders.isEmpty()) {
             enqueue(want);
         } else {
-            search(want, now);
+            broadcast.send(want);
         }
     }
 
@@ -262,22 +286,29 @@ final class WantTable {
 
     private static void askForBlock(Wanted want, WantPeer peer, long now) {
         want.from = peer;
+        want.promised = false;
         want.asked.add(peer);
         want.holders.remove(peer);
         want.askedAt = now;
         peer.ask(want, true);
     }
 
-    private void search(Wanted want, long now) {
-        want.askedAt = now;
-        int left = MAX_ASKED - want.asked.size();
-        for (WantPeer peer : peers.values()) {
-            if (left > 0 && !want.asked.contains(peer) && peer.hasRoomForHave()) {
-                want.asked.add(peer);
-                peer.ask(want, false);
-                left--;
-            }
+    /** Asks a peer that said it has the block. A peer that was asked before keeps the want. */
+    private static void askHolder(Wanted want, WantPeer peer, long now) {
+        if (want.from != null) {
+            want.from.park(want.hash);
         }
+        askForBlock(want, peer, now);
+        want.promised = true;
+    }
+
+    private static boolean isOverdueGuess(Wanted want, long now) {
+        return !want.promised && isSilent(want, GUESS_TIMEOUT, now);
+    }
+
+    private static boolean isSilent(Wanted want, Duration time, long now) {
+        WantPeer from = want.from;
+        return from != null && Math.min(now - want.askedAt, now - from.heardAt()) > time.toNanos();
     }
 
     private void enqueue(Wanted want) {
@@ -314,14 +345,13 @@ final class WantTable {
     void tick(long now) {
         List<Wanted> stalled = new ArrayList<>();
         for (Wanted want : wants.values()) {
-            WantPeer from = want.from;
-            long age = now - want.askedAt;
-            if (from != null && age > STALLED.toNanos() && now - from.heardAt() > STALLED.toNanos()) {
+            if (isSilent(want, STALLED, now)) {
                 stalled.add(want);
-            } else if (!want.queued && age > REPEAT.toNanos()) {
+            } else if (!want.queued && now - want.askedAt > REPEAT.toNanos()) {
                 want.askedAt = now;
-                want.asked.forEach(peer -> peer.askAgain(want));
-                search(want, now);
+                broadcast.repeat(want);
+            } else if (!want.queued && (want.from == null || isOverdueGuess(want, now))) {
+                widen(want, now);
             }
         }
         for (Wanted want : stalled) {
@@ -340,6 +370,23 @@ final class WantTable {
             }
         }
         fill(now);
+    }
+
+    /** Turns to further peers for a want that nobody is delivering. */
+    private void widen(Wanted want, long now) {
+        WantPeer holder = holder(want);
+        if (holder != null) {
+            askHolder(want, holder, now);
+            return;
+        }
+        // Peers that lack a block do not answer a broadcast. Parking lets newer wants take the room in their want
+        // lists.
+        for (WantPeer peer : want.asked) {
+            if (peer != want.from) {
+                peer.park(want.hash);
+            }
+        }
+        broadcast.nextRound(want);
     }
 
     /** Something came from a peer, if only a part of a message. */

@@ -36,6 +36,15 @@ final class Wanted {
     /** The peer that was asked for the block itself. */
     @Nullable
     WantPeer from;
+    /** Whether {@link #from} said that it has the block; otherwise it is a guess. */
+    boolean promised;
+    /** Ordinary peers that hold the want for their turn, the longest first. */
+    final Deque<WantPeer> rotation = new ArrayDeque<>(0);
+    /** The serial of the last ordinary peer that had its turn. */
+    long lastSerial;
+    /** Ordinary peers that were asked in this round. */
+    int askedThisRound;
+
     /** Who is asked first, when it is there; null = nobody more than others. */
     @Nullable
     PeerId likely;

@@ -45,6 +45,8 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.libp2p.api.BlockExchange;
+import org.pinion.libp2p.api.Connection;
+import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.ExchangeBlockstore;
 import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.Host;
@@ -199,6 +201,25 @@ class BitswapTest {
         assertThat(a.exchange.stats().wants()).isZero();
         assertThat(a.exchange.stats().peers()).isEqualTo(1);
         assertThat(a.store.blocks).isEmpty();
+    }
+
+    @Test
+    void downloadsAndUploadsAreNotTrimmed() throws Exception {
+        Node hub = new Node();
+        Node source = new Node();
+        Node sink = new Node();
+        Node idle = new Node();
+        List.of(source, sink, idle).forEach(node -> connect(hub, node));
+        hub.get(source.store.put(data(1, 5000)));
+        sink.get(hub.store.put(data(2, 5000)));
+
+        hub.host.limit(ConnectionLimits.DEFAULT.withWater(0, 1, Duration.ZERO), LONG);
+        Host newest = host();
+        connect(hub.host, newest);
+
+        assertThat(hub.host.connections())
+                .extracting(Connection::remotePeer)
+                .containsExactlyInAnyOrder(source.host.id(), sink.host.id(), newest.id());
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.libp2p.api.ExchangeBlockstore;
 import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.bitswap.BitswapMessage.Want;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -50,6 +51,9 @@ class RespondersTest {
     private final Responders responders = new Responders(
             (Host) Proxy.newProxyInstance(
                     Host.class.getClassLoader(), new Class<?>[] {Host.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("retain")) {
+                            return (Registration) () -> {};
+                        }
                         opened.incrementAndGet();
                         asked.complete(null);
                         return new CompletableFuture<>();

@@ -68,6 +68,105 @@ class WantTableTest {
         }
     }
 
+    private List<PeerId> crowd(int size) {
+        List<PeerId> crowd =
+                IntStream.range(0, size).mapToObj(i -> peer("crowd" + i)).toList();
+        crowd.forEach(this::connect);
+        return crowd;
+    }
+
+    private void tick(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            advance(Duration.ofSeconds(1));
+            table.tick(now);
+        }
+    }
+
+    @Test
+    void preferredPeersAreAskedAtOnceInACrowd() {
+        crowd(600);
+        connect(A, B);
+        table.prefer(A);
+        table.prefer(C);
+        want(1);
+        assertThat(sent(A)).hasSize(1);
+        assertThat(sent(B)).isEmpty();
+
+        table.prefer(B);
+        connect(C);
+        assertThat(sent(B)).hasSize(1);
+        assertThat(sent(C)).hasSize(1);
+
+        table.unprefer(A);
+        want(2);
+        assertThat(sent(A)).isEmpty();
+    }
+
+    @Test
+    void theOthersTakeTurnsAndALateAnswerStillCounts() {
+        List<PeerId> crowd = crowd(600);
+        want(1);
+        List<PeerId> asked = new ArrayList<>();
+        for (int round = 0; round < 5; round++) {
+            crowd.stream()
+                    .filter(peer -> sent(peer).stream().anyMatch(want -> !want.cancel()))
+                    .forEach(asked::add);
+            assertThat(table.peers().stream().filter(peer -> !peer.hashes().isEmpty()))
+                    .hasSizeLessThanOrEqualTo(WantBroadcast.WINDOW);
+            tick(1);
+        }
+        assertThat(asked).isEqualTo(crowd);
+
+        table.onHave(crowd.get(0), hash(1), now);
+        assertThat(sent(crowd.get(0))).extracting(Want::haveOnly).containsExactly(false);
+        List<Want> later = new ArrayList<>();
+        for (int second = 0; second < 60; second++) {
+            tick(1);
+            later.addAll(sent(crowd.get(1)));
+        }
+        assertThat(later).as("a second turn").anyMatch(Want::haveOnly);
+    }
+
+    @Test
+    void formerSourcesAreNotTriedOneAfterAnother() {
+        List<PeerId> former = crowd(20);
+        for (int i = 0; i < former.size(); i++) {
+            want(100 + i);
+            table.onBlock(former.get(i), hash(100 + i), now);
+        }
+        connect(A);
+        want(1);
+        table.onDontHave(former.get(0), hash(1), now);
+        table.onDontHave(former.get(1), hash(1), now);
+
+        assertThat(sent(A)).extracting(Want::cid).containsExactly(cid(1));
+    }
+
+    @Test
+    void aSilentFormerSourceDelaysAWantOnlyBriefly() {
+        connect(A);
+        want(1);
+        table.onBlock(A, hash(1), now);
+        connect(B);
+        want(2);
+        assertThat(sent(B)).isEmpty();
+
+        tick(3);
+        assertThat(sent(B)).extracting(Want::haveOnly).containsExactly(true);
+        table.onHave(B, hash(2), now);
+        assertThat(sent(B)).extracting(Want::haveOnly).containsExactly(false);
+    }
+
+    @Test
+    void unansweredBroadcastsDoNotFillAPeersWantListForGood() {
+        connect(A, B);
+        IntStream.range(0, WantPeer.MAX_WANTS).forEach(this::want);
+        tick(1);
+        sent(A);
+        want(9999);
+        assertThat(sent(A)).extracting(Want::cid).containsExactly(cid(9999));
+    }
+
     @Test
     void theOnlyPeerIsAskedForTheBlockDirectly() {
         connect(A);
