@@ -16,123 +16,77 @@ package org.pinion.ipfsconnector.embedded;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.pinion.ipfsconnector.embedded.routing.ContentRouting;
+import org.pinion.ipfsconnector.embedded.ProviderSearch.Outcome;
+import org.pinion.ipfsconnector.embedded.routing.ContentRouting.ProviderSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
-/**
- * Finds nodes that are said to have what no connected node sends, and connects to them: whoever comes is asked for all that
- * is wanted. Remembers what came of it. Any thread.
- */
+/** Runs one {@link ProviderSearch} for each CID that no connected node sends, as long as it is missing. Any thread. */
 final class Finder {
-    private static final int MOST_PROVIDERS = 10;
-    private static final int MAX_SEARCHES = 4096;
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+    /** Dials of providers under way, in all searches. */
+    static final int MAX_DIALS = 256;
+
+    private static final int MAX_SEARCHES = 1024;
+    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+    /** How often a search checks whether it is still needed. */
+    private static final Duration CHECK = Duration.ofSeconds(2);
 
-    /** Connects to a node, or gets what is wanted from it in another way. */
-    interface Dialler {
-        CompletableFuture<Void> reach(Provider provider, Cid wanted);
-    }
-
-    private final ContentRouting routing;
-    private final Dialler dialler;
+    private final ProviderSearch.Shared shared;
     private final Lane lane;
-    private final Map<Multihash, Search> searches = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    /** Changed in the lane only. */
+    private final Map<Multihash, ProviderSearch> searches = new ConcurrentHashMap<>();
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Multihash, Search> eldest) {
-            return size() > MAX_SEARCHES;
-        }
-    };
-
-    Finder(ContentRouting routing, Dialler dialler, Lane lane) {
-        this.routing = routing;
-        this.dialler = dialler;
+    Finder(List<ProviderSource> sources, ProviderSearch.Connector connector, Lane lane) {
+        shared = new ProviderSearch.Shared(sources, connector, new HashMap<>(), lane);
         this.lane = lane;
     }
 
-    /** What came of the searches for one thing; the last one counts. */
-    private static final class Search {
-        private final Map<PeerId, String> refused = new HashMap<>();
-        private boolean running;
-        private int found;
-        private int tried;
-        private String last = "";
-        private String failure = "";
-
-        synchronized boolean begin() {
-            if (running) {
-                return false;
-            }
-            running = true;
-            refused.clear();
-            found = 0;
-            tried = 0;
-            return true;
-        }
-
-        synchronized void foundOne() {
-            found++;
-        }
-
-        synchronized int found() {
-            return found;
-        }
-
-        synchronized void tried(PeerId peer, @Nullable Throwable error) {
-            tried++;
-            if (error != null) {
-                last = String.valueOf(ClusterException.of(error).getMessage());
-                refused.put(peer, last);
-            }
-        }
-
-        synchronized void end(@Nullable Throwable error) {
-            running = false;
-            failure = error == null
-                    ? ""
-                    : String.valueOf(ClusterException.of(error).getMessage());
-        }
-
-        synchronized String outcome() {
-            if (found > 0) {
-                return found + " providers found, " + tried + " tried, " + refused.size() + " refused"
-                        + (refused.isEmpty() ? "" : ", the last: " + last);
-            }
-            return failure.isEmpty() ? "0 providers found" : "no provider found: " + failure;
-        }
+    private boolean isOn() {
+        return !shared.sources().isEmpty();
     }
 
-    /** Begins a search, unless one for the same runs. */
-    void lookFor(Cid cid) {
-        if (!routing.isOn()) {
+    /**
+     * Begins a search, or its next round.
+     *
+     * @param wanted whether the block for which the providers are needed is still missing; must not block
+     */
+    void lookFor(Cid cid, BooleanSupplier wanted) {
+        if (!isOn()) {
             return;
         }
-        Search search;
-        synchronized (searches) {
-            search = searches.computeIfAbsent(cid.multihash(), hash -> new Search());
-        }
-        if (search.begin()) {
-            routing.findProviders(cid, MOST_PROVIDERS, provider -> {
-                        search.foundOne();
-                        dialler.reach(provider, cid)
-                                .whenComplete((none, failure) -> search.tried(provider.id(), failure));
-                    })
-                    .whenComplete((none, failure) -> search.end(failure));
-        }
+        lane.executeAlways(() -> {
+            ProviderSearch search = searches.get(cid.multihash());
+            if (search == null) {
+                if (searches.size() >= MAX_SEARCHES) {
+                    return; // the caller asks again while the block is missing
+                }
+                search = new ProviderSearch(cid, shared);
+                searches.put(cid.multihash(), search);
+                closeWhenDone(cid.multihash(), search);
+            }
+            search.nextRound(wanted);
+        });
+    }
+
+    private void closeWhenDone(Multihash hash, ProviderSearch search) {
+        lane.schedule(CHECK, () -> {
+            if (search.isNeeded()) {
+                closeWhenDone(hash, search);
+            } else {
+                searches.remove(hash);
+                search.close();
+            }
+        });
     }
 
     /**
@@ -140,19 +94,18 @@ final class Finder {
      * nobody was asked.
      */
     String outcome(Cid... cids) {
-        synchronized (searches) {
-            return Stream.of(cids)
-                    .map(cid -> searches.get(cid.multihash()))
-                    .filter(Objects::nonNull)
-                    .max(Comparator.comparingInt(Search::found))
-                    .map(Search::outcome)
-                    .orElse("");
-        }
+        return Stream.of(cids)
+                .map(cid -> searches.get(cid.multihash()))
+                .filter(Objects::nonNull)
+                .map(ProviderSearch::outcome)
+                .max(Comparator.comparingInt(Outcome::found))
+                .map(Outcome::text)
+                .orElse("");
     }
 
     /** Looks for something as long as it is waited for, beginning a while from now, less and less often. */
     void lookWhile(Cid cid, CompletableFuture<?> want) {
-        if (routing.isOn()) {
+        if (isOn()) {
             lookAfter(FIRST_WAIT, cid, want);
         }
     }
@@ -160,7 +113,7 @@ final class Finder {
     private void lookAfter(Duration wait, Cid cid, CompletableFuture<?> want) {
         Cancellable timer = lane.schedule(wait, () -> {
             if (!want.isDone()) {
-                lookFor(cid);
+                lookFor(cid, () -> !want.isDone());
                 Duration next = wait.multipliedBy(2);
                 lookAfter(next.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : next, cid, want);
             }

@@ -18,16 +18,13 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.NodeRows.Entry;
@@ -41,6 +38,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.libp2p.api.BlockExchanges;
 import org.pinion.libp2p.api.Connection;
+import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.ExchangeBlockstore;
 import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.ExchangeStats;
@@ -62,6 +60,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Reach;
+import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
 import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
@@ -71,46 +70,36 @@ import org.slf4j.LoggerFactory;
 /** The node's host on the public network and the exchange of blocks on it. Any thread. */
 final class Network implements PinWalk.Search, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
-    private static final int MAX_MET = 256;
-    /** Nodes that are dialled however many are connected: a pin may name so many that have its content. */
-    private static final int MIN_DIALS = 10;
-
     private static final String PROTOCOL_VERSION = "ipfs/0.1.0";
     /** Connections of a node that asks strangers; as in Kubo. */
     private static final int LOW_WATER = 32;
 
     private static final int HIGH_WATER = 96;
     private static final Duration GRACE = Duration.ofSeconds(20);
+    /** Inbound connections are refused only here: a DHT server gets far more than the high-water mark within one grace. */
+    private static final int MAX_CONNECTIONS = 2048;
+    /** Dead providers take at most half, which leaves the rest to the DHT and to members. */
+    private static final int MAX_DIALS = 2 * Finder.MAX_DIALS;
     /** Strangers may be on the other side of the world. */
     private static final Duration PUBLIC_DIAL = Duration.ofSeconds(5);
 
     private final Host host;
     private final BlockExchange exchange;
-    /** The nodes that this one was told to connect to last. */
-    private final Map<PeerId, List<Multiaddr>> met = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<PeerId, List<Multiaddr>> eldest) {
-            return size() > MAX_MET;
-        }
-    };
-
-    private final int lowWater;
     private final PrivateMachines privateMachines;
     private final ContentRouting routing;
     private final Lane lane;
+    private final PeerLocator locator;
+    private final NamedPeers named;
     private final Finder finder;
     private final @Nullable Gateways gateways;
 
     private Network(
             Host host,
             BlockExchange exchange,
-            int lowWater,
+            Path peersFile,
             RoutingChoice choice,
             Parts parts,
             Supplier<@Nullable Blockstore> blocks) {
-        this.lowWater = lowWater;
         this.host = host;
         this.exchange = exchange;
         privateMachines = new PrivateMachines(this::isPublic);
@@ -119,8 +108,10 @@ final class Network implements PinWalk.Search, AutoCloseable {
             host.dialOnly(privateMachines);
             name(choice.bootstrap());
         }
-        routing = ContentRouting.open(host, choice, parts.routings(), parts.executors());
-        finder = new Finder(routing, this::tryOut, lane);
+        routing = ContentRouting.open(host, choice, peersFile, parts.routings(), parts.executors());
+        locator = new PeerLocator(host, routing, lane, parts.executors()::nanoTime);
+        named = new NamedPeers(host, exchange, locator, privateMachines);
+        finder = new Finder(routing.providerSources(), new ProviderConnector(), lane);
         gateways = choice.gateways() ? new Gateways(blocks, parts.executors(), lane) : null;
     }
 
@@ -175,7 +166,18 @@ final class Network implements PinWalk.Search, AutoCloseable {
                 .withAnnounce(settings.announce(), List.of())
                 .withVersions(Versions.AGENT, PROTOCOL_VERSION);
         if (settings.routing().type() != RoutingChoice.Type.NONE) {
-            wanted = wanted.withLimits(wanted.limits().withWater(LOW_WATER, HIGH_WATER, GRACE), PUBLIC_DIAL);
+            ConnectionLimits usual = wanted.limits();
+            wanted = wanted.withLimits(
+                    new ConnectionLimits(
+                            LOW_WATER,
+                            HIGH_WATER,
+                            GRACE,
+                            usual.maxInboundPerPeer(),
+                            usual.maxStreamsPerConnection(),
+                            MAX_DIALS,
+                            usual.maxReceivedBytes(),
+                            MAX_CONNECTIONS),
+                    PUBLIC_DIAL);
         }
         Host host;
         try {
@@ -191,7 +193,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
             BlockExchange exchange = parts.exchanges().open(host, new Shared(blocks), ExchangeSettings.DEFAULT);
             LOG.info("IPFS node {} listens on {}", host.id(), host.listenAddresses());
             host.mapPorts(settings.portMapping() && settings.routing().type() != RoutingChoice.Type.NONE);
-            return new Network(host, exchange, wanted.limits().lowWater(), settings.routing(), parts, blocks);
+            return new Network(host, exchange, keyFile.resolveSibling("peers"), settings.routing(), parts, blocks);
         } catch (RuntimeException e) {
             host.close();
             throw e;
@@ -222,20 +224,47 @@ final class Network implements PinWalk.Search, AutoCloseable {
         return routing;
     }
 
-    /** Gets what is wanted from a node that is said to have it: over HTTP if it is a gateway, else by connecting to it. */
-    private CompletableFuture<Void> tryOut(Provider provider, Cid wanted) {
-        Optional<TrustlessGateway> gateway = gateways == null
-                ? Optional.empty()
-                : TrustlessGateway.of(provider.id(), provider.addresses(), privateMachines);
-        List<Multiaddr> others = provider.addresses().stream()
-                .filter(address -> TrustlessGateway.url(address).isEmpty())
-                .toList();
-        if (gateways == null || gateway.isEmpty()) {
-            return dial(provider.id(), others);
+    /** Reaches providers: over HTTP if they are gateways, else by connecting to them. */
+    private final class ProviderConnector implements ProviderSearch.Connector {
+        @Override
+        public CompletableFuture<Void> reach(Provider provider, Cid wanted) {
+            Optional<TrustlessGateway> gateway = gateways == null
+                    ? Optional.empty()
+                    : TrustlessGateway.of(provider.id(), provider.addresses(), privateMachines);
+            List<Multiaddr> others = libp2pAddresses(provider);
+            if (gateways == null || gateway.isEmpty()) {
+                return locator.dial(provider.id(), others);
+            }
+            return gateways.tryOut(provider.id(), gateway.get(), wanted)
+                    .exceptionallyCompose(failure -> others.isEmpty()
+                            ? CompletableFuture.failedFuture(failure)
+                            : locator.dial(provider.id(), others));
         }
-        return gateways.tryOut(provider.id(), gateway.get(), wanted)
-                .exceptionallyCompose(failure ->
-                        others.isEmpty() ? CompletableFuture.failedFuture(failure) : dial(provider.id(), others));
+
+        private static List<Multiaddr> libp2pAddresses(Provider provider) {
+            return provider.addresses().stream()
+                    .filter(address -> TrustlessGateway.url(address).isEmpty())
+                    .toList();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> relocate(Provider provider, BooleanSupplier needed) {
+            // a record without addresses is normal, so its provider is more likely alive than one that refused
+            boolean isBare = provider.addresses().isEmpty();
+            return isBare || !libp2pAddresses(provider).isEmpty()
+                    ? locator.relocate(provider.id(), isBare, needed)
+                    : CompletableFuture.completedFuture(false);
+        }
+
+        @Override
+        public boolean hasFailed(PeerId peer) {
+            return host.lastFailure(peer).isPresent();
+        }
+
+        @Override
+        public Registration prefer(PeerId peer) {
+            return exchange.prefer(peer);
+        }
     }
 
     @Override
@@ -255,9 +284,12 @@ final class Network implements PinWalk.Search, AutoCloseable {
 
     @Override
     public void lookFor(Cid block, Cid root) {
-        connectAgain();
-        finder.lookFor(root);
-        finder.lookFor(block);
+        named.redial();
+        BooleanSupplier missing = () -> exchange.isWanted(block);
+        finder.lookFor(root, missing);
+        if (!block.multihash().equals(root.multihash())) {
+            finder.lookFor(block, missing);
+        }
     }
 
     @Override
@@ -344,6 +376,16 @@ final class Network implements PinWalk.Search, AutoCloseable {
                 stats.wants());
     }
 
+    /** Bytes that streams carried, by protocol. */
+    Map<String, NodeBandwidth.Usage> bandwidth() {
+        Map<String, NodeBandwidth.Usage> usage = new TreeMap<>();
+        host.traffic()
+                .forEach((protocol, bytes) -> usage.put(
+                        protocol,
+                        new NodeBandwidth.Usage(bytes.inBytes(), bytes.outBytes(), bytes.inRate(), bytes.outRate())));
+        return usage;
+    }
+
     /** Connects to a peer that somebody named who may say so, or fails. */
     CompletableFuture<Void> reach(PeerId peer, List<Multiaddr> addresses) {
         if (peer.equals(host.id())) {
@@ -351,17 +393,13 @@ final class Network implements PinWalk.Search, AutoCloseable {
                     new ClusterException(ErrorCode.BAD_REQUEST, "dial to self attempted: " + peer));
         }
         privateMachines.name(peer, addresses);
-        return dial(peer, addresses);
+        return locator.connect(peer, addresses);
     }
 
-    /** Connects to a peer; one whose address nobody named is looked for. */
-    private CompletableFuture<Void> dial(PeerId peer, List<Multiaddr> addresses) {
-        CompletionStage<Connection> connected = host.connect(peer, addresses);
-        if (addresses.isEmpty() && routing.isOn()) {
-            connected = connected.exceptionallyCompose(
-                    failure -> routing.findPeer(peer).thenCompose(found -> host.connect(peer, found)));
-        }
-        return connected.thenApply(connection -> (Void) null).toCompletableFuture();
+    /** Protects the connections of a peer that the operator named, and asks it for blocks first, until the node stops. */
+    void protect(PeerId peer) {
+        host.protect(peer);
+        exchange.prefer(peer);
     }
 
     /**
@@ -408,54 +446,14 @@ final class Network implements PinWalk.Search, AutoCloseable {
         }
     }
 
-    /** Dials each peer at its addresses; done when all were tried. Addresses without {@code /p2p} are left out. */
+    /** Dials the nodes of members and keeps their connections; see {@link NamedPeers#addMembers}. */
     CompletableFuture<Void> connect(List<Multiaddr> addresses) {
-        Map<PeerId, List<Multiaddr>> peers = new LinkedHashMap<>();
-        for (Multiaddr address : addresses) {
-            address.peerId().filter(peer -> !peer.equals(host.id())).ifPresent(peer -> {
-                List<Multiaddr> ofPeer = peers.computeIfAbsent(peer, key -> new ArrayList<>());
-                if (!address.withoutPeerId().isEmpty()) {
-                    ofPeer.add(address.withoutPeerId());
-                }
-            });
-        }
-        synchronized (met) {
-            met.putAll(peers);
-        }
-        return dialAll(peers);
+        return named.addMembers(addresses);
     }
 
-    /** Dials those again that {@link #connect} named and that are not connected: they may have been away then. */
-    void connectAgain() {
-        Map<PeerId, List<Multiaddr>> away;
-        synchronized (met) {
-            away = new LinkedHashMap<>(met);
-        }
-        peers().forEach(away::remove);
-        dialAll(away);
-    }
-
-    /** Not more than are kept when there are too many: those beyond would be closed and dialled for ever. */
-    private CompletableFuture<Void> dialAll(Map<PeerId, List<Multiaddr>> peers) {
-        if (peers.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        List<Map.Entry<PeerId, List<Multiaddr>>> order = new ArrayList<>(peers.entrySet());
-        Collections.shuffle(order);
-        CompletableFuture<?>[] dials = order.stream()
-                .limit(Math.max(lowWater - peers().size(), MIN_DIALS))
-                .map(entry -> tryToReach(entry.getKey(), entry.getValue()))
-                .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(dials);
-    }
-
-    private CompletableFuture<?> tryToReach(PeerId peer, List<Multiaddr> addresses) {
-        return reach(peer, addresses).handle((none, failure) -> {
-            if (failure != null) {
-                LOG.debug("IPFS node {} not reached: {}", peer, failure.getMessage());
-            }
-            return null;
-        });
+    /** Dials the origins of a pin and keeps their connections until the result is closed. */
+    Registration connectOrigins(List<Multiaddr> addresses) {
+        return named.addOrigins(addresses);
     }
 
     @Override

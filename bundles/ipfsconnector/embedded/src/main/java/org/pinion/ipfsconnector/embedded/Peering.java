@@ -61,13 +61,20 @@ final class Peering implements AutoCloseable {
     void keep(List<Multiaddr> addresses) {
         run(() -> {
             for (Multiaddr address : addresses) {
-                address.peerId()
-                        .ifPresent(id -> peers.computeIfAbsent(id, key -> new Peer())
-                                .addresses
-                                .add(address.withoutPeerId()));
+                address.peerId().ifPresent(id -> add(id, address.withoutPeerId()));
             }
             peers.keySet().forEach(this::dial);
         });
+    }
+
+    private void add(PeerId id, Multiaddr address) {
+        if (!peers.containsKey(id)) {
+            network.protect(id);
+        }
+        Peer peer = peers.computeIfAbsent(id, key -> new Peer());
+        if (!address.isEmpty()) {
+            peer.addresses.add(address);
+        }
     }
 
     private void dial(PeerId id) {

@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.pinion.ipfsconnector.embedded.Pins.Root;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.libp2p.api.Registration;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -119,7 +119,7 @@ final class Pinner {
         int depth = pin.maxDepth();
         int deep = depth;
         ticks.tick();
-        Future<?> dialling = dial(pin.options().origins());
+        Registration origins = dial(pin.options().origins());
         try (Kept kept = blocks.holds().keep()) {
             long epoch = blocks.damage().epoch();
             PinWalk walk = newWalk(kept, watch, result::isDone);
@@ -145,7 +145,7 @@ final class Pinner {
                 announcements.pinned(blocks, cid, kept);
             }
         } finally {
-            dialling.cancel(false);
+            origins.close();
             ticks.tick();
         }
     }
@@ -169,11 +169,11 @@ final class Pinner {
 
     private void repair(Pin pin, CompletableFuture<Void> result) throws InterruptedException {
         Cid cid = pin.cid();
-        Future<?> dialling = dial(pin.options().origins());
+        Registration origins = dial(pin.options().origins());
         try {
             repair.run(cid, watch, result::isDone, walk -> watch(cid, walk, result));
         } finally {
-            dialling.cancel(false);
+            origins.close();
         }
         if (!result.isDone() && pins.depth(cid) == null) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, cid + " was unpinned during its repair; pin it again");
@@ -241,7 +241,7 @@ final class Pinner {
         return data;
     }
 
-    private Future<?> dial(List<Multiaddr> origins) {
-        return network.connect(origins.subList(0, Math.min(origins.size(), MAX_ORIGINS)));
+    private Registration dial(List<Multiaddr> origins) {
+        return network.connectOrigins(origins.subList(0, Math.min(origins.size(), MAX_ORIGINS)));
     }
 }

@@ -26,7 +26,6 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostSettings;
 
@@ -81,15 +80,15 @@ class FetchTest {
     }
 
     @Test
-    void moreNodesThanAreKeptAreRememberedAndNotAllDialled() throws Exception {
+    void noMoreMembersAreDialledThanAreKept() throws Exception {
         List<Multiaddr> members = new ArrayList<>();
-        for (int i = 0; i < 150; i++) {
+        for (int i = 0; i < NamedPeers.MAX_MEMBERS + 50; i++) {
             Host member = network.open(HostSettings.of(PrivateKey.generate(KeyType.ED25519)));
             members.add(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + (1000 + i)).withPeerId(member.id()));
         }
         try (TestNode node = node("one")) {
             node.ipfs.connect(members).join();
-            assertThat(node.ipfs.swarmPeers().join()).hasSize(ConnectionLimits.DEFAULT.lowWater());
+            assertThat(node.ipfs.swarmPeers().join()).hasSize(NamedPeers.MAX_MEMBERS);
         }
     }
 }

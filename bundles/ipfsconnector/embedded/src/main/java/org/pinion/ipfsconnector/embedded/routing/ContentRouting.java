@@ -14,6 +14,7 @@
 package org.pinion.ipfsconnector.embedded.routing;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,8 +68,13 @@ public final class ContentRouting implements AutoCloseable {
         this.workers = workers;
     }
 
-    /** Opens what the settings want on a host; the caller closes it before the host. */
-    public static ContentRouting open(Host host, RoutingChoice choice, Routings routings, Executors executors) {
+    /**
+     * Opens what the settings want on a host; the caller closes it before the host.
+     *
+     * @param peersFile where DHT peers are saved for the next start
+     */
+    public static ContentRouting open(
+            Host host, RoutingChoice choice, Path peersFile, Routings routings, Executors executors) {
         Routing dht = null;
         Joining joining = null;
         if (choice.type().dht() != Mode.OFF) {
@@ -84,7 +90,8 @@ public final class ContentRouting implements AutoCloseable {
                             REQUEST,
                             SEARCH,
                             REFRESH));
-            joining = new Joining(host, dht, choice.bootstrap(), executors.lane("ipfsconnector.embedded.joining", 16));
+            joining = new Joining(
+                    host, dht, choice.bootstrap(), peersFile, executors.lane("ipfsconnector.embedded.joining", 16));
         }
         List<DelegatedRouter> routers = choice.endpoints().stream()
                 .map(endpoint -> new DelegatedRouter(endpoint, choice.gateways(), executors::nanoTime))
@@ -145,23 +152,46 @@ public final class ContentRouting implements AutoCloseable {
     public CompletableFuture<Void> findProviders(Cid cid, int most, Consumer<Provider> found) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         Collected all = new Collected(most, found, result);
-        List<CompletableFuture<Void>> questions = new ArrayList<>();
-        if (dht != null) {
-            CompletableFuture<Void> search = dht.findProviders(
-                    cid.multihash().bytes(),
-                    most,
-                    peer -> all.add(new Provider(peer.id(), peer.addresses(), List.of())));
-            result.whenComplete((none, failure) -> search.cancel(false));
-            questions.add(search);
-        }
-        for (DelegatedRouter router : routers) {
-            questions.add(ask(() -> {
-                router.findProviders(cid, all::add);
-                return null;
-            }));
-        }
+        List<CompletableFuture<Void>> questions = providerSources().stream()
+                .map(source -> source.find(cid, most, all::add))
+                .toList();
+        result.whenComplete((none, failure) -> questions.forEach(question -> question.cancel(false)));
         end(questions, result);
         return result;
+    }
+
+    /** The DHT or one delegated router. Any thread. */
+    public interface ProviderSource {
+        /**
+         * Looks for providers; cancelling the future ends the search.
+         *
+         * @param most how many providers to report at most
+         * @param found gets each provider, on any thread; must not block
+         */
+        CompletableFuture<Void> find(Cid cid, int most, Consumer<Provider> found);
+    }
+
+    /** The sources of providers, for callers that repeat each at its own pace. */
+    public List<ProviderSource> providerSources() {
+        List<ProviderSource> sources = new ArrayList<>();
+        Routing kad = dht;
+        if (kad != null) {
+            sources.add((cid, most, found) -> kad.findProviders(
+                    cid.multihash().bytes(),
+                    most,
+                    peer -> found.accept(new Provider(peer.id(), peer.addresses(), List.of()))));
+        }
+        routers.forEach(router -> sources.add((cid, most, found) -> findProviders(router, cid, most, found)));
+        return sources;
+    }
+
+    private CompletableFuture<Void> findProviders(DelegatedRouter router, Cid cid, int most, Consumer<Provider> found) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        Collected named = new Collected(most, found, result);
+        return ask(result, () -> {
+            router.findProviders(cid, named::add);
+            return null;
+        });
     }
 
     /** What a delegated router is asked. */
@@ -170,11 +200,11 @@ public final class ContentRouting implements AutoCloseable {
         T ask() throws IOException;
     }
 
-    private <T> CompletableFuture<T> ask(Question<T> question) {
+    private <T> CompletableFuture<T> ask(CompletableFuture<T> result, Question<T> question) {
         if (workers == null) {
             throw new IllegalStateException("there are no delegated routers");
         }
-        return workers.call(BUSY, () -> {
+        return workers.call(BUSY, result, () -> {
             try {
                 return question.ask();
             } catch (IOException e) {
@@ -199,13 +229,8 @@ public final class ContentRouting implements AutoCloseable {
     /** See {@link org.pinion.spi.ipfsnode.NodeRouting#findPeer}. */
     public CompletableFuture<List<Multiaddr>> findPeer(PeerId peer) {
         CompletableFuture<List<Multiaddr>> result = new CompletableFuture<>();
-        List<CompletableFuture<List<Multiaddr>>> questions = new ArrayList<>();
-        if (dht != null) {
-            questions.add(dht.findPeer(peer).toCompletableFuture());
-        }
-        routers.forEach(router -> questions.add(ask(() -> router.findPeer(peer))));
         // the end is judged after every answer was looked at
-        CompletableFuture<?>[] answers = questions.stream()
+        CompletableFuture<?>[] answers = lookUp(peer).stream()
                 .map(question -> question.thenAccept(addresses -> {
                     if (!addresses.isEmpty()) {
                         result.complete(addresses);
@@ -220,6 +245,16 @@ public final class ContentRouting implements AutoCloseable {
                                         ? ""
                                         : ": " + ClusterException.of(failure).getMessage()))));
         return result;
+    }
+
+    /** Asks each source where a peer is. One may know only an old address while another has the new one. */
+    public List<CompletableFuture<List<Multiaddr>>> lookUp(PeerId peer) {
+        List<CompletableFuture<List<Multiaddr>>> questions = new ArrayList<>();
+        if (dht != null) {
+            questions.add(dht.findPeer(peer).toCompletableFuture());
+        }
+        routers.forEach(router -> questions.add(ask(new CompletableFuture<>(), () -> router.findPeer(peer))));
+        return questions;
     }
 
     /** Tells the DHT what we have; see {@link Routing#provide}. */

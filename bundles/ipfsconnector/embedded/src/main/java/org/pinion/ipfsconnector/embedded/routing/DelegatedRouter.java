@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,15 +33,15 @@ import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
 /**
- * A router that is asked over HTTP. One that fails is left alone for a while, longer with each time. Blocks: worker threads
- * only.
+ * A router that is asked over HTTP. Provider and peer lookups back off separately, because many routers serve only one of
+ * them. Blocks: worker threads only.
  *
  * @spec https://specs.ipfs.tech/routing/http-routing-v1/
  */
 final class DelegatedRouter {
     private static final long MAX_ANSWER_BYTES = 4 << 20;
-    private static final long FIRST_PAUSE_NANOS = 30_000_000_000L;
-    private static final int MOST_DOUBLINGS = 5;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int UNPROCESSABLE = 422;
     /** What is of use here: nodes that speak bitswap, or do not say what they speak, at addresses with TCP or QUIC or without any. */
     private static final String FILTERS =
             "?filter-addrs=unknown,tcp,quic-v1&filter-protocols=unknown,transport-bitswap";
@@ -49,10 +50,9 @@ final class DelegatedRouter {
 
     private final URI endpoint;
     private final String filters;
-    private final LongSupplier nanoTime;
     private final Set<HttpURLConnection> open = ConcurrentHashMap.newKeySet();
-    private int failures;
-    private long pausedUntil;
+    private final RouterBackoff providersBackoff;
+    private final RouterBackoff peersBackoff;
 
     /**
      * A router that was not asked yet.
@@ -63,7 +63,8 @@ final class DelegatedRouter {
     DelegatedRouter(URI endpoint, boolean gateways, LongSupplier nanoTime) {
         filters = gateways ? FILTERS + GATEWAYS : FILTERS;
         this.endpoint = URI.create(endpoint.toString().replaceAll("/+$", "").replaceAll("/routing/v1$", ""));
-        this.nanoTime = nanoTime;
+        providersBackoff = new RouterBackoff(nanoTime);
+        peersBackoff = new RouterBackoff(nanoTime);
     }
 
     /** Bounds what is read. */
@@ -95,16 +96,16 @@ final class DelegatedRouter {
      * Who has something.
      *
      * @param more gets each provider as it comes; false ends the reading
-     * @throws IOException naming the router, if it does not answer as it should, or is left alone now
+     * @throws IOException naming the router, if it does not answer as it should, or is in backoff
      */
     void findProviders(Cid cid, Predicate<Provider> more) throws IOException {
-        ask("/routing/v1/providers/" + cid.toV1() + filters, more);
+        ask("/routing/v1/providers/" + cid.toV1() + filters, providersBackoff, more);
     }
 
     /** Where a node is said to be; empty if that is not known. Fails as {@link #findProviders}. */
     List<Multiaddr> findPeer(PeerId peer) throws IOException {
         List<Multiaddr> addresses = new ArrayList<>();
-        ask("/routing/v1/peers/" + peer.toCid() + FILTERS, found -> {
+        ask("/routing/v1/peers/" + peer.toCid() + FILTERS, peersBackoff, found -> {
             if (found.id().equals(peer)) {
                 addresses.addAll(found.addresses());
             }
@@ -113,10 +114,28 @@ final class DelegatedRouter {
         return addresses;
     }
 
-    private void ask(String path, Predicate<Provider> more) throws IOException {
-        checkPause();
+    private void ask(String path, RouterBackoff backoff, Predicate<Provider> more) throws IOException {
+        try {
+            long begun = backoff.begin();
+            int status;
+            try {
+                status = request(path, more);
+            } catch (IOException e) {
+                backoff.failed(begun);
+                throw e;
+            }
+            backoff.succeeded();
+            if (isRefusal(status)) {
+                throw new IOException("it answers " + status);
+            }
+        } catch (IOException e) {
+            throw new IOException("delegated router " + endpoint + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the status of a router that works; 404 and 501 mean that it has no records, or none of this kind. */
+    private int request(String path, Predicate<Provider> more) throws IOException {
         HttpURLConnection connection = HttpQuestion.of(endpoint + path, "application/x-ndjson, application/json;q=0.9");
-        boolean isHeard = false;
         open.add(connection);
         try {
             int status = connection.getResponseCode();
@@ -125,18 +144,37 @@ final class DelegatedRouter {
                 try (InputStream body = new Limited(connection.getInputStream())) {
                     RouterRecords.read(body, provider -> more.test(credible(provider, isPrivate)));
                 }
-            } else if (status != HttpURLConnection.HTTP_NOT_FOUND) {
+            } else if (status != HttpURLConnection.HTTP_NOT_FOUND
+                    && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED
+                    && !isRefusal(status)) {
+                if (status == TOO_MANY_REQUESTS || status == HttpURLConnection.HTTP_UNAVAILABLE) {
+                    Duration wait = retryAfter(connection);
+                    providersBackoff.retryAfter(wait);
+                    peersBackoff.retryAfter(wait);
+                }
                 String location = connection.getHeaderField("Location");
                 throw new IOException("it answers " + status + (location == null ? "" : ", to go to " + location));
             }
-            isHeard = true;
-        } catch (IOException e) {
-            throw new IOException("delegated router " + endpoint + ": " + e.getMessage(), e);
+            return status;
         } finally {
             open.remove(connection);
-            ended(isHeard);
             connection.disconnect();
         }
+    }
+
+    /** Whether the router rejects this one key, which says nothing about other requests. */
+    private static boolean isRefusal(int status) {
+        return status == HttpURLConnection.HTTP_BAD_REQUEST || status == UNPROCESSABLE;
+    }
+
+    /** Zero if there is no usable header. A date is compared with the router's own clock. */
+    private static Duration retryAfter(HttpURLConnection response) {
+        long seconds = response.getHeaderFieldLong("Retry-After", -1);
+        if (seconds >= 0) {
+            return Duration.ofSeconds(seconds);
+        }
+        long now = response.getDate();
+        return Duration.ofMillis(now == 0 ? 0 : Math.max(0, response.getHeaderFieldDate("Retry-After", now) - now));
     }
 
     /** A router on the public network has nothing to say about private ones. */
@@ -148,23 +186,6 @@ final class DelegatedRouter {
                                 isPrivateRouter || PublicNetwork.contains(address) || PublicNetwork.mayResolve(address))
                         .toList(),
                 provider.protocols());
-    }
-
-    private synchronized void checkPause() throws IOException {
-        long left = pausedUntil - nanoTime.getAsLong();
-        if (failures > 0 && left > 0) {
-            throw new IOException("delegated router " + endpoint + " failed " + failures
-                    + " times and is left alone for another " + (left / 1_000_000_000 + 1) + " s");
-        }
-    }
-
-    private synchronized void ended(boolean isHeard) {
-        if (isHeard) {
-            failures = 0;
-        } else {
-            pausedUntil = nanoTime.getAsLong() + (FIRST_PAUSE_NANOS << Math.min(failures, MOST_DOUBLINGS));
-            failures++;
-        }
     }
 
     /** Ends what is being read; whoever reads it gets a failure. Any thread. */

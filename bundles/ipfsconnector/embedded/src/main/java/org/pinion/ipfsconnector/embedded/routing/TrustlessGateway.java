@@ -117,6 +117,12 @@ public final class TrustlessGateway {
         }
         HttpURLConnection connection = HttpQuestion.of(url + "/ipfs/" + cid + "?format=raw", RAW);
         int status = connection.getResponseCode();
+        // gateways that serve only their own content answer the probe so, and boxo accepts it
+        if (cid.equals(EMPTY)
+                && (status == HttpURLConnection.HTTP_NO_CONTENT || status == HttpURLConnection.HTTP_GONE)) {
+            connection.disconnect();
+            return new byte[0];
+        }
         if (status != HttpURLConnection.HTTP_OK || !RAW.equals(connection.getContentType())) {
             connection.disconnect();
             throw new IOException("it answers " + status + " with " + connection.getContentType());

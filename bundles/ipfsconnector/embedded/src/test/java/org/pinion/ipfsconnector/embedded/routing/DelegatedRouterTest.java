@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +44,7 @@ class DelegatedRouterTest {
     private final AtomicLong nanos = new AtomicLong();
     private int status = 200;
     private String answer = "{\"Schema\":\"peer\",\"ID\":\"" + PEER + "\",\"Addrs\":[\"" + PRIVATE + "\"]}\n";
+    private String retryAfter = "";
     private HttpServer server;
 
     @BeforeEach
@@ -51,6 +53,7 @@ class DelegatedRouterTest {
         server.createContext("/", exchange -> {
             asked.add(exchange.getRequestURI().toString());
             exchange.getResponseHeaders().add("Location", "http://127.0.0.1:1/elsewhere");
+            exchange.getResponseHeaders().add("Retry-After", retryAfter);
             byte[] body = answer.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
@@ -110,19 +113,62 @@ class DelegatedRouterTest {
     }
 
     @Test
-    void oneThatFailsIsLeftAloneLongerEachTime() throws Exception {
+    void theBackoffGrowsFromHalfASecondToThirtySeconds() throws Exception {
         status = 503;
         DelegatedRouter router = router("");
         assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 503");
-        assertThatThrownBy(() -> providers(router)).hasMessageContaining("left alone for another");
+        assertThatThrownBy(() -> providers(router)).hasMessageContaining("not asked for another 1 s");
         assertThat(asked).hasSize(1);
-        nanos.addAndGet(Duration.ofSeconds(31).toNanos());
-        assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 503");
-        nanos.addAndGet(Duration.ofSeconds(31).toNanos());
-        assertThatThrownBy(() -> providers(router)).hasMessageContaining("failed 2 times");
-        nanos.addAndGet(Duration.ofSeconds(31).toNanos());
+        nanos.addAndGet(Duration.ofMillis(500).toNanos());
+        for (int i = 0; i < 20; i++) {
+            assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 503");
+            nanos.addAndGet(Duration.ofMillis(500).toNanos());
+            assertThatThrownBy(() -> providers(router)).hasMessageContaining("not asked for another");
+            nanos.addAndGet(Duration.ofMillis(29_500).toNanos());
+        }
         status = 200;
         assertThat(providers(router)).hasSize(1);
+        assertThat(providers(router)).hasSize(1);
+    }
+
+    @Test
+    void requestsThatFailTogetherCountOnce() throws Exception {
+        RouterBackoff backoff = new RouterBackoff(nanos::get);
+        long[] requests = {backoff.begin(), backoff.begin(), backoff.begin()};
+        for (long request : requests) {
+            backoff.failed(request);
+        }
+        assertThatThrownBy(backoff::begin).isInstanceOf(IOException.class);
+        nanos.addAndGet(Duration.ofMillis(500).toNanos());
+        assertThat(backoff.begin()).isNotEqualTo(requests[0]);
+    }
+
+    @Test
+    void retryAfterIsHonouredUpToFiveMinutes() throws Exception {
+        Map<String, Integer> waits = Map.of("20", 20, "99999999999999", 300, "Fri, 01 Jan 2100 00:00:00 GMT", 300);
+        for (Map.Entry<String, Integer> wait : waits.entrySet()) {
+            DelegatedRouter router = router("");
+            status = 429;
+            retryAfter = wait.getKey();
+            assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 429");
+            status = 200;
+            nanos.addAndGet(Duration.ofSeconds(wait.getValue() - 1).toNanos());
+            assertThatThrownBy(() -> router.findPeer(PEER)).hasMessageContaining("not asked for another");
+            nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            assertThat(providers(router)).hasSize(1);
+        }
+    }
+
+    @Test
+    void aRouterWithoutPeerRoutingIsStillAskedForProviders() throws Exception {
+        DelegatedRouter router = router("");
+        for (int unsupported : List.of(501, 404)) {
+            status = unsupported;
+            assertThat(router.findPeer(PEER)).isEmpty();
+        }
+        status = 500;
+        assertThatThrownBy(() -> router.findPeer(PEER)).hasMessageContaining("it answers 500");
+        status = 200;
         assertThat(providers(router)).hasSize(1);
     }
 

@@ -41,6 +41,7 @@ class TrustlessGatewayTest {
     private final List<String> asked = new ArrayList<>();
     private String type = "application/vnd.ipld.raw";
     private byte[] answer = DATA;
+    private int probeStatus = 200;
     private HttpServer server;
 
     @BeforeEach
@@ -50,7 +51,7 @@ class TrustlessGatewayTest {
             asked.add(exchange.getRequestURI().toString());
             exchange.getResponseHeaders().add("Content-Type", type);
             boolean isProbe = exchange.getRequestURI().getPath().endsWith("/bafkqaaa");
-            exchange.sendResponseHeaders(200, isProbe ? -1 : answer.length);
+            exchange.sendResponseHeaders(isProbe ? probeStatus : 200, isProbe ? -1 : answer.length);
             if (!isProbe) {
                 exchange.getResponseBody().write(answer);
             }
@@ -97,6 +98,19 @@ class TrustlessGatewayTest {
         assertThat(asked)
                 .containsExactly(
                         "/ipfs/bafkqaaa?format=raw", "/ipfs/" + CID + "?format=raw", "/ipfs/" + CID + "?format=raw");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"204", "410"})
+    void theProbeMayBeAnsweredWithoutContent(int status) throws Exception {
+        probeStatus = status;
+        assertThat(gateway(true).get(CID)).isEqualTo(DATA);
+    }
+
+    @Test
+    void aServerThatDoesNotKnowTheProbeIsNoGateway() {
+        probeStatus = 404;
+        assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("it answers 404");
     }
 
     @Test
