@@ -16,9 +16,9 @@ package org.pinion.adder;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.car.CarReader;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
@@ -37,7 +37,6 @@ import org.pinion.spi.adder.AddSource.Kind;
  * archives brought.
  */
 final class CarRoots implements Roots {
-    private static final Set<Long> CODECS = Set.of(Cid.DAG_PB, Cid.RAW, Cid.DAG_CBOR);
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final AddParams params;
@@ -106,15 +105,15 @@ final class CarRoots implements Roots {
     }
 
     private static void check(Cid cid) {
-        if (!CODECS.contains(cid.codec())) {
-            throw Roots.bad("block " + cid + " of the CAR has codec 0x" + Long.toHexString(cid.codec())
-                    + "; only dag-pb, raw and dag-cbor are supported");
+        if (CodecRegistry.find(cid.codec()).isEmpty()) {
+            throw Roots.bad("block " + cid + " of the CAR has the unknown codec 0x" + Long.toHexString(cid.codec())
+                    + "; install a bundle with that codec on this peer");
         }
     }
 
     /** Size of the file if the block is the root of one, else 0. */
     private static long fileBytes(Block block) {
-        if (block.cid().codec() == Cid.RAW) {
+        if (block.cid().codec() != Cid.DAG_PB) {
             return 0;
         }
         try {

@@ -31,6 +31,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PeriodicRecovery;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.state.PinIndexes;
 import org.slf4j.Logger;
@@ -142,7 +143,7 @@ final class Upkeep {
 
     private void recover() {
         long count = 0;
-        try (Cursor<PinInfo> recovered = tracker.get().recoverAll()) {
+        try (Cursor<PinInfo> recovered = retryable(tracker.get())) {
             while (!stopped && recovered.next() != null) {
                 count++;
             }
@@ -154,6 +155,10 @@ final class Upkeep {
         if (count > 0) {
             LOG.info("{} pins are tried again", count);
         }
+    }
+
+    private static Cursor<PinInfo> retryable(PinTracker tracker) {
+        return tracker instanceof PeriodicRecovery periodic ? periodic.recoverRetryable() : tracker.recoverAll();
     }
 
     /** Unpins the expired pins that this peer is responsible for, and those that the responsible peer has left. */

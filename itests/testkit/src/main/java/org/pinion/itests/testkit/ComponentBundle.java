@@ -53,8 +53,11 @@ public record ComponentBundle(String name, String type, String source, String im
 
     private void compile(Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve(type + ".java"), source);
-        String contracts =
-                Program.bundle("org.pinion.spi") + File.pathSeparator + Program.bundle("org.pinion.ipld.multiformats");
+        String contracts = Program.bundle("org.pinion.spi")
+                + File.pathSeparator
+                + Program.bundle("org.pinion.ipld.multiformats")
+                + File.pathSeparator
+                + Program.bundle("org.pinion.ipld.dag");
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int failed = ToolProvider.getSystemJavaCompiler()
                 .run(

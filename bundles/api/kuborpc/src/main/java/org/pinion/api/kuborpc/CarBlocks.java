@@ -60,27 +60,33 @@ final class CarBlocks implements BlockSource {
         return data;
     }
 
+    /** Without duplicates a block is written once whatever its CIDs are, as in Kubo's gateway. */
     private void write(CarWriter out, Cid cid, byte[] data) throws IOException {
-        if (cid.multihash().code() != Multihash.IDENTITY && (dups || seen.add(cid))) {
+        if (cid.multihash().code() != Multihash.IDENTITY && (dups || seen.add(Cid.v1(Cid.RAW, cid.multihash())))) {
             out.write(new Block(cid, data));
         }
     }
 
-    /** Writes the archive. After a failure it ends inside a section, because a CAR that stops between two looks complete. */
+    /** Writes the archive; see {@link #markTruncated} for a failure. */
     void write(OutputStream to, Cid end, Format format) throws IOException {
         dups = format.dups();
         recording = false;
         try {
             blocks(new CarWriter(to, List.of(end)), end, format);
         } catch (IOException | RuntimeException failure) {
-            try {
-                to.write(TRUNCATED_SECTION);
-            } catch (IOException | RuntimeException gone) {
-                failure.addSuppressed(gone);
-            }
+            markTruncated(to, failure);
             throw failure;
         }
         to.flush();
+    }
+
+    /** Ends a failed archive inside a section, because a CAR that stops between two sections looks complete. */
+    static void markTruncated(OutputStream to, Exception failure) {
+        try {
+            to.write(TRUNCATED_SECTION);
+        } catch (IOException | RuntimeException gone) {
+            failure.addSuppressed(gone);
+        }
     }
 
     private void blocks(CarWriter out, Cid end, Format format) throws IOException {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.BlockSource;
-import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
@@ -30,11 +30,13 @@ import org.pinion.spi.ErrorCode;
  * A path to content.
  *
  * @param text as it was given
+ * @param namespace {@code /ipfs/}, where the names in a dag-pb node are those of its links, or {@code /ipld/}, where they
+ *     are its fields
  * @param root where it begins
  * @param multibase how its CID is written
  * @param names what is followed from there
  */
-record ContentPath(String text, Cid root, char multibase, List<String> names) {
+record ContentPath(String text, String namespace, Cid root, char multibase, List<String> names) {
     private static final int MAX_CHARS = 16 << 10;
 
     /** Where a path ends: in a block, or at what {@code rest} names in it. */
@@ -68,7 +70,9 @@ record ContentPath(String text, Cid root, char multibase, List<String> names) {
         }
         try {
             String cid = names.get(0);
-            return new ContentPath(given, Cid.parse(cid), cid.charAt(0), List.copyOf(names.subList(1, names.size())));
+            String namespace = whole ? text.substring(0, 6) : "/ipfs/";
+            return new ContentPath(
+                    given, namespace, Cid.parse(cid), cid.charAt(0), List.copyOf(names.subList(1, names.size())));
         } catch (IllegalArgumentException e) {
             throw new KuboException(
                     "invalid path \"" + text + "\": "
@@ -105,31 +109,33 @@ record ContentPath(String text, Cid root, char multibase, List<String> names) {
         return parse(text).resolve(blocks);
     }
 
+    /** The block that the path leads to, or ends inside of, as in Kubo. */
     Cid resolve(BlockSource blocks) throws IOException {
-        End end = end(blocks);
-        if (!end.rest().isEmpty()) {
-            throw new KuboException("invalid path \"" + text + "\": it ends inside the block " + end.block());
-        }
-        return end.block();
+        return end(blocks).block();
     }
 
-    /** Follows the path through directories, nodes and the values in dag-cbor blocks. */
+    /** Follows the path through directories, and through the values in blocks. */
     End end(BlockSource blocks) throws IOException {
         Cid at = root;
         int next = 0;
         while (next < names.size()) {
-            if (at.codec() != Cid.DAG_CBOR) {
+            boolean isPb = at.codec() == Cid.DAG_PB;
+            if (at.codec() == Cid.RAW || (isPb && namespace.equals("/ipfs/"))) {
                 at = child(at, names.get(next++), blocks);
                 continue;
             }
-            List<String> inside = new ArrayList<>();
-            Object value = decode(at, blocks);
+            int first = next;
+            Object value = BlockValues.decode(at.codec(), blocks.get(at));
             while (!(value instanceof Cid) && next < names.size()) {
-                inside.add(names.get(next));
-                value = field(value, names.get(next++));
+                String name = names.get(next++);
+                // Kubo says "key not found" only of the last name, and not of the fields of dag-pb.
+                if (!DataModel.has(value, name) && (next < names.size() || (isPb && value instanceof Map))) {
+                    throw new KuboException("no link named \"" + name + "\" under " + at);
+                }
+                value = field(value, name);
             }
             if (!(value instanceof Cid link)) {
-                return new End(at, inside);
+                return new End(at, names.subList(first, next));
             }
             at = link;
         }
@@ -144,24 +150,11 @@ record ContentPath(String text, Cid root, char multibase, List<String> names) {
         }
     }
 
-    private static @Nullable Object decode(Cid cid, BlockSource blocks) throws IOException {
-        try {
-            return DagCbor.decode(blocks.get(cid));
-        } catch (IllegalArgumentException e) {
-            throw new KuboException("block " + cid + ": " + e.getMessage(), e);
-        }
-    }
-
     static @Nullable Object field(@Nullable Object value, String name) {
-        if (value instanceof Map<?, ?> map && map.containsKey(name)) {
-            return map.get(name);
+        try {
+            return DataModel.get(value, name);
+        } catch (IllegalArgumentException e) {
+            throw new KuboException(String.valueOf(e.getMessage()), e);
         }
-        if (value instanceof List<?> list && name.length() < 10 && name.matches("[0-9]+")) {
-            int index = Integer.parseInt(name);
-            if (index < list.size()) {
-                return list.get(index);
-            }
-        }
-        throw new KuboException("key not found: \"" + name + "\"");
     }
 }

@@ -60,15 +60,15 @@ final class DagCommands {
     }
 
     private void get(KuboCall call) throws IOException {
-        long codec = BlockCommands.codecOf(call.option("output-codec", "dag-json"));
+        long codec = BlockValues.code(call.option("output-codec", "dag-json"));
         byte[] data;
         try (Fetcher blocks = new Fetcher(node, call)) {
             ContentPath.End end = ContentPath.parse(call.arg("ref")).end(blocks);
-            Object value = DagJson.decode(end.block().codec(), blocks.get(end.block()));
+            Object value = BlockValues.decode(end.block().codec(), blocks.get(end.block()));
             for (String name : end.rest()) {
                 value = ContentPath.field(value, name);
             }
-            data = DagJson.encode(codec, value);
+            data = BlockValues.encode(codec, value);
         }
         try (OutputStream out = Reply.bytes(call, "text/plain", -1)) {
             out.write(data);
@@ -93,8 +93,8 @@ final class DagCommands {
     }
 
     private void put(KuboCall call) throws IOException {
-        long input = BlockCommands.codecOf(call.option("input-codec", "dag-json"));
-        long store = BlockCommands.codecOf(call.option("store-codec", "dag-cbor"));
+        long input = BlockValues.code(call.option("input-codec", "dag-json"));
+        long store = BlockValues.code(call.option("store-codec", "dag-cbor"));
         long hash = BlockCommands.hashOf(call.option("hash", "sha2-256"));
         boolean pin = call.flag("pin", false);
         Reply.Values out = Reply.values(call);
@@ -104,7 +104,11 @@ final class DagCommands {
             while (parts.next()) {
                 any = true;
                 byte[] given = KuboCall.content(parts.content(), limit(call));
-                byte[] data = DagJson.encode(store, DagJson.decode(input, given));
+                byte[] data = BlockValues.encode(store, BlockValues.decode(input, given));
+                if (data.length > limit(call)) {
+                    throw new KuboException("the encoded block has " + data.length + " bytes; blocks over "
+                            + limit(call) + " can't be exchanged with other peers");
+                }
                 Cid cid = Cid.v1(store, BlockCommands.accepted(Hashes.sum(hash, data)));
                 node.blocks().put(List.of(new Block(cid, data)), keep);
                 if (pin) {
@@ -142,7 +146,11 @@ final class DagCommands {
         try (Fetcher blocks = new Fetcher(node, call)) {
             Seen all = new Seen();
             for (String text : call.args("root")) {
-                Count count = new Count(ContentPath.resolve(text, blocks));
+                ContentPath.End end = ContentPath.parse(text).end(blocks);
+                if (!end.rest().isEmpty()) {
+                    throw new KuboException("cannot return size for anything other than a DAG with a root CID");
+                }
+                Count count = new Count(end.block());
                 counts.add(count);
                 new DagWalk(blocks, new Seen(), false).run(count.root, (cid, data) -> {
                     count.blocks++;
@@ -174,24 +182,28 @@ final class DagCommands {
     }
 
     private void export(KuboCall call) throws IOException {
-        boolean localOnly = call.flag("local-only", false);
-        if (localOnly && call.has("offline") && !call.flag("offline", true)) {
-            throw new KuboException("--local-only implies --offline and cannot be combined with --offline=false;"
-                    + " please drop one of them");
-        }
+        // An explicit offline=false asks for the whole DAG, which is what Kubo 0.40 sends.
+        boolean localOnly = call.flag("local-only", false) && call.flag("offline", true);
         try (Fetcher blocks = new Fetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
             Cid root = ContentPath.resolve(call.arg("root"), blocks);
             blocks.get(root);
-            try (CarWriter car = new CarWriter(Reply.bytes(call, "application/vnd.ipld.car", -1), List.of(root))) {
-                DagWalk walk = new DagWalk(blocks, new Seen(), false);
-                if (localOnly) {
-                    walk.skipMissing(node.blocks()::contains);
+            DagWalk walk = new DagWalk(blocks, new Seen(), false);
+            if (localOnly) {
+                walk.skipMissing(node.blocks()::contains);
+            }
+            OutputStream out = Reply.bytes(call, "application/vnd.ipld.car", -1);
+            try (CarWriter car = new CarWriter(out, List.of(root))) {
+                try {
+                    walk.run(root, (cid, data) -> {
+                        if (!localOnly || cid.multihash().code() != Multihash.IDENTITY) {
+                            car.write(new Block(cid, data));
+                        }
+                    });
+                } catch (IOException | RuntimeException failure) {
+                    // The error is in a trailer, which curl and browsers do not show.
+                    CarBlocks.markTruncated(out, failure);
+                    throw failure;
                 }
-                walk.run(root, (cid, data) -> {
-                    if (!localOnly || cid.multihash().code() != Multihash.IDENTITY) {
-                        car.write(new Block(cid, data));
-                    }
-                });
             }
         }
     }

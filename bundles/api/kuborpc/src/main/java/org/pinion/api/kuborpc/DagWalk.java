@@ -96,9 +96,6 @@ final class DagWalk {
     }
 
     static List<Cid> links(Cid cid, byte[] data) {
-        if (cid.codec() == DagJson.CODEC) {
-            return DagJson.links(data);
-        }
         try {
             return DagLinks.of(cid, data);
         } catch (IllegalArgumentException e) {

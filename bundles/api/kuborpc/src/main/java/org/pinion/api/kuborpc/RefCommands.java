@@ -47,7 +47,8 @@ final class RefCommands {
             ContentPath path = ContentPath.parse(call.arg("name"));
             ContentPath.End end = path.end(blocks);
             String rest = end.rest().isEmpty() ? "" : "/" + String.join("/", end.rest());
-            Reply.single(call, Json.object("Path", "/ipfs/" + call.cids(path).of(end.block()) + rest));
+            Reply.single(
+                    call, Json.object("Path", path.namespace() + call.cids(path).of(end.block()) + rest));
         }
     }
 
@@ -110,11 +111,18 @@ final class RefCommands {
             }
             Edge edge = links.next();
             pending--;
-            if (seen != null && !seen.add(edge.to())) {
-                continue;
+            boolean isNew = seen == null || seen.add(edge.to());
+            if (isNew) {
+                out.put(Json.object("Ref", shown.text(edge), "Err", ""));
             }
-            out.put(Json.object("Ref", shown.text(edge), "Err", ""));
-            if (above.size() < shown.depth()) {
+            boolean descends = above.size() < shown.depth();
+            if (descends && seen != null) {
+                // The limit may have cut off what is below a block that was first seen further down.
+                boolean limited =
+                        shown.depth() != Integer.MAX_VALUE && edge.to().codec() != Cid.RAW;
+                descends = limited ? seen.isShallowest(edge.to(), above.size()) : isNew;
+            }
+            if (descends) {
                 List<Edge> below = edges(edge.to(), blocks.get(edge.to()));
                 if (!below.isEmpty()) {
                     pending += below.size();

@@ -19,13 +19,17 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 
 /**
- * What a walk has met: 16 bytes of each block's hash, so two blocks are not told apart once in 2^64 pairs. At most 32 MiB;
- * beyond that leaves are met as often as they occur, and inner nodes end the walk. For one thread.
+ * The CIDs that a walk has visited, as 128-bit keys, so two are confused once in 2^64 pairs. Version and codec count: the
+ * same bytes have other links under another codec. At most 32 MiB, or 40 MiB with depths; beyond that raw blocks are
+ * visited as often as they occur, and other blocks end the walk. For one thread.
  */
 final class Seen {
     private static final int MAX_ENTRIES = 1_000_000;
 
     private long[] table = new long[2048];
+    /** For each slot of the table, the least depth given to {@link #isShallowest}; 0 = none. Empty until then. */
+    private int[] depths = {};
+
     private int size;
 
     /** Adds a block; returns whether it was not there yet. */
@@ -54,6 +58,24 @@ final class Seen {
         return true;
     }
 
+    /**
+     * Records a depth for a block that was added; returns whether it is less than every depth recorded before.
+     *
+     * @param depth at least 1
+     */
+    boolean isShallowest(Cid cid, int depth) {
+        if (depths.length == 0) {
+            depths = new int[table.length / 2];
+        }
+        long[] key = key(cid);
+        int slot = find(table, key[0], key[1]) / 2;
+        if (depths[slot] != 0 && depths[slot] <= depth) {
+            return false;
+        }
+        depths[slot] = depth;
+        return true;
+    }
+
     /** Whether a block was added. */
     boolean contains(Cid cid) {
         long[] key = key(cid);
@@ -72,7 +94,7 @@ final class Seen {
                 : Multihash.sha256(hash.bytes()).digest();
         ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(digest, 16));
         long high = bytes.getLong();
-        long low = bytes.getLong();
+        long low = bytes.getLong() ^ (cid.codec() << 1 | cid.version());
         return new long[] {high, high == 0 && low == 0 ? 1 : low};
     }
 
@@ -87,13 +109,18 @@ final class Seen {
 
     private void grow() {
         long[] larger = new long[table.length * 2];
+        int[] moved = depths.length == 0 ? depths : new int[table.length];
         for (int i = 0; i < table.length; i += 2) {
             if (table[i] != 0 || table[i + 1] != 0) {
                 int at = find(larger, table[i], table[i + 1]);
                 larger[at] = table[i];
                 larger[at + 1] = table[i + 1];
+                if (moved.length > 0) {
+                    moved[at / 2] = depths[i / 2];
+                }
             }
         }
+        depths = moved;
         table = larger;
     }
 }

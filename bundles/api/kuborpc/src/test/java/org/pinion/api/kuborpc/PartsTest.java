@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.PbNode;
@@ -48,56 +49,20 @@ class PartsTest {
                 Cid.RAW, Multihash.sha256(new byte[] {(byte) number, (byte) (number >> 8), (byte) (number >> 16)}));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{\"a\":[1,2,{\"/\":\"" + HELLO + "\"}],\"b\":{\"/\":{\"bytes\":\"AAEC\"}},\"f\":1.5}",
-                "[]",
-                "null",
-                "-1",
-                "18446744073709551615",
-                "\"text\""
-            })
-    void valuesSurviveDagJsonAndDagCbor(String json) {
-        Object value = DagJson.parse(json.getBytes(StandardCharsets.UTF_8));
-        byte[] cbor = DagJson.encode(Cid.DAG_CBOR, value);
-        byte[] back = DagJson.encode(DagJson.CODEC, DagJson.decode(Cid.DAG_CBOR, cbor));
-        assertThat(new String(back, StandardCharsets.UTF_8)).isEqualTo(json);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "{",
-                "[1,]",
-                "{\"/\":5}",
-                "{\"/\":\"no cid\"}",
-                "{\"/\":{\"bytes\":\"*\"}}",
-                "1 2",
-                "{\"a\":1,\"a\":2}"
-            })
-    void malformedDagJsonIsRefused(String json) {
-        assertThatThrownBy(() -> DagJson.parse(json.getBytes(StandardCharsets.UTF_8)))
-                .isInstanceOf(KuboException.class);
-    }
-
     @Test
     void aWalkGoesOnBelowDagJson() {
         String json = "{\"b\":[1,{\"/\":\"" + HELLO + "\"}],\"a\":{\"x\":{\"/\":\"" + raw(1) + "\"}}}";
         byte[] block = json.getBytes(StandardCharsets.UTF_8);
-        Cid cid = Cid.v1(DagJson.CODEC, Multihash.sha256(block));
+        Cid cid = Cid.v1(CodecRegistry.DAG_JSON, Multihash.sha256(block));
         assertThat(DagWalk.links(cid, block)).containsExactly(Cid.parse(HELLO), raw(1));
     }
 
     @Test
-    void dagPbNodesSurviveDagJson() {
-        byte[] block = DagPb.encode(new PbNode(List.of(new PbLink(Cid.parse(HELLO), "a", 14)), new byte[] {8, 1}));
-        byte[] json = DagJson.encode(DagJson.CODEC, DagJson.decode(Cid.DAG_PB, block));
-        assertThat(DagJson.encode(Cid.DAG_PB, DagJson.parse(json))).isEqualTo(block);
-        assertThatThrownBy(() -> DagJson.encode(Cid.DAG_PB, Map.of())).hasMessageContaining("Links");
-        assertThatThrownBy(() -> DagJson.encode(Cid.RAW, "x")).hasMessageContaining("raw");
-        assertThatThrownBy(() -> DagJson.decode(0x7777, block)).hasMessageContaining("no decoder");
+    void codecsAreNamedOrNumberedAndFailAsKubosDo() {
+        assertThat(List.of("dag-json", "0x129", "297")).allMatch(name -> BlockValues.code(name) == 0x129);
+        assertThatThrownBy(() -> BlockValues.code("nope")).hasMessage("unknown multicodec: \"nope\"");
+        assertThatThrownBy(() -> BlockValues.encode(Cid.RAW, "x")).isInstanceOf(KuboException.class);
+        assertThatThrownBy(() -> BlockValues.decode(0x7777, new byte[0])).hasMessageContaining("no decoder");
     }
 
     @ParameterizedTest
@@ -134,9 +99,7 @@ class PartsTest {
     @Test
     void aPathMayGoOnInsideADagCborBlock() throws IOException {
         Cid hello = Cid.parse(HELLO);
-        byte[] cbor = DagJson.encode(
-                Cid.DAG_CBOR,
-                DagJson.parse(("{\"a\":[1,{\"/\":\"" + HELLO + "\"}]}").getBytes(StandardCharsets.UTF_8)));
+        byte[] cbor = BlockValues.encode(Cid.DAG_CBOR, Map.of("a", List.of(1, hello)));
         Cid root = Cid.v1(Cid.DAG_CBOR, Multihash.sha256(cbor));
         assertThat(ContentPath.parse(root + "/a/1").resolve(cid -> cbor)).isEqualTo(hello);
         assertThat(ContentPath.parse(root + "/a/0").end(cid -> cbor).rest()).containsExactly("a", "0");

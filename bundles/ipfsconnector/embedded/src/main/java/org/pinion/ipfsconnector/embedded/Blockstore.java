@@ -125,6 +125,11 @@ final class Blockstore {
 
     /** The local block; null if it is absent or damaged. */
     byte @Nullable [] get(Cid cid) {
+        byte[] data = stored(cid);
+        return data == null && EmptyDirectory.is(cid) ? EmptyDirectory.block() : data;
+    }
+
+    private byte @Nullable [] stored(Cid cid) {
         Multihash hash = cid.multihash();
         if (hash.code() == Multihash.IDENTITY) {
             return hash.digest();
@@ -155,7 +160,7 @@ final class Blockstore {
     }
 
     boolean contains(Cid cid) {
-        return cid.multihash().code() == Multihash.IDENTITY || entry(cid.multihash()) != null;
+        return cid.multihash().code() == Multihash.IDENTITY || entry(cid.multihash()) != null || EmptyDirectory.is(cid);
     }
 
     /** All local blocks as raw CIDs, damaged ones included. */
@@ -213,7 +218,7 @@ final class Blockstore {
 
     private void put(Iterable<Block> all, @Nullable Kept kept, boolean isUnlogged) {
         List<Block> damaged = write(all, kept, isUnlogged).stream()
-                .filter(block -> get(block.cid()) == null)
+                .filter(block -> stored(block.cid()) == null)
                 .toList();
         if (!damaged.isEmpty()) {
             write(damaged, kept, false);

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * One garbage collection: marks what pins reach and what running adds and pins hold, then removes the rest. Adds and pins go
  * on meanwhile: what they put or hold is marked. It writes only removals, so it works on a full disk.
  *
- * <p>If the links of a pinned block are lost and no other node supplies them, any unmarked block may belong to that pin. The
- * collection then removes nothing and reports why.
+ * <p>If the links of a pinned block are lost and no other node supplies them, or the block's codec is missing, any unmarked
+ * block may belong to that pin. The collection then removes nothing and reports why.
  */
 final class Collector implements Cursor<Removed> {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -133,7 +133,10 @@ final class Collector implements Cursor<Removed> {
             filter.add(cid.multihash());
         });
         boolean readable = health.scanAll(scan.fetching(this::fetch), (root, result) -> {
-            if (result.opaque() != null) {
+            if (result.codecFault() != null) {
+                obstacle = "they may belong to pin " + root.cid() + ", and " + result.codecFault()
+                        + "; install a working bundle with that codec, then try again";
+            } else if (result.opaque() != null) {
                 obstacle = "they may belong to pin " + root.cid() + ", whose block " + result.opaque()
                         + " cannot be read; try again when the pin is repaired, or add its content again";
             }

@@ -383,11 +383,16 @@ public final class EmbeddedIpfs
     @Override
     public void remove(Cid cid) {
         try (Collector collector = collector()) {
-            if (!collector.removeOnly(cid) && contains(cid)) {
+            boolean removed = collector.removeOnly(cid);
+            if (!removed && contains(cid) && !isUnstoredEmptyDirectory(cid)) {
                 throw new ClusterException(
                         ErrorCode.BAD_REQUEST, "block " + cid + " is pinned or being added; unpin its root first");
             }
         }
+    }
+
+    private boolean isUnstoredEmptyDirectory(Cid cid) {
+        return EmptyDirectory.is(cid) && storages.get().blocks().entry(cid.multihash()) == null;
     }
 
     @Override

@@ -58,7 +58,8 @@ final class Paths {
             return root;
         }
         try {
-            return new UnixFsReader(blocks).resolve(root, below);
+            UnixFsReader reader = new UnixFsReader(blocks);
+            return namespace.equals("ipld") ? reader.resolveDataModel(root, below) : reader.resolve(root, below);
         } catch (NoSuchEntryException e) {
             throw new ClusterException(ErrorCode.NOT_FOUND, "cannot resolve " + path + ": " + e.getMessage(), e);
         } catch (IOException | IllegalArgumentException e) {

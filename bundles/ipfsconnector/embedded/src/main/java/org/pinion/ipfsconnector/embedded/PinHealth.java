@@ -48,6 +48,7 @@ final class PinHealth {
     private final Damage damage;
     private final InstantSource clock;
     private final Map<Cid, Problem> oddPins = new ConcurrentHashMap<>();
+    private final Map<Cid, Problem> codecFaults = new ConcurrentHashMap<>();
     private volatile @Nullable Instant unreadableSince;
 
     PinHealth(Blockstore blocks, Pins pins, InstantSource clock) {
@@ -60,7 +61,8 @@ final class PinHealth {
     /**
      * How a CID is held; other peers delete their copy on the strength of this answer. A damaged pin is unpinned.
      *
-     * @throws ClusterException {@code UNAVAILABLE} for a large pin while it is unknown whether damage affects it
+     * @throws ClusterException {@code UNAVAILABLE} for a large pin, or one whose codec is missing, while it is unknown
+     *     whether damage affects it
      */
     IpfsPinStatus status(Cid cid, int wantedDepth) {
         IpfsPinStatus status = pins.status(cid, wantedDepth);
@@ -100,7 +102,14 @@ final class PinHealth {
                                 + " needs them; try again later");
             }
         });
-        return !scan(scan, new Root(cid, depth)).damaged().isEmpty();
+        PinScan.Result result = scan(scan, new Root(cid, depth));
+        if (result.damaged().isEmpty() && result.codecFault() != null) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the IPFS node has damaged blocks and cannot check whether " + cid + " needs them, because "
+                            + result.codecFault() + "; install a working bundle with that codec");
+        }
+        return !result.damaged().isEmpty();
     }
 
     private PinScan.Result scan(PinScan scan, Root root) {
@@ -108,6 +117,7 @@ final class PinHealth {
         if (!result.damaged().isEmpty()) {
             ifStillPinned(root, () -> damage.addPin(root.cid(), result.damaged().get(0)));
         }
+        recordCodecFault(root, result);
         String oddity = result.oddity();
         if (oddity != null && oddPins.size() < MAX_ODD_PINS) {
             String text = "pin " + root.cid() + " cannot be exported, or fetched by another peer: " + oddity
@@ -117,6 +127,17 @@ final class PinHealth {
                     () -> oddPins.putIfAbsent(root.cid(), new Problem("ipfs-pin-unsupported", text, clock.instant())));
         }
         return result;
+    }
+
+    private void recordCodecFault(Root root, PinScan.Result result) {
+        if (result.codecFault() == null) {
+            codecFaults.remove(root.cid());
+        } else if (codecFaults.size() < MAX_ODD_PINS) {
+            String text = "pin " + root.cid() + " cannot be checked, so garbage collection removes nothing: "
+                    + result.codecFault() + "; install a working bundle with that codec, then run \"ipfs gc\"";
+            Problem problem = new Problem("ipfs-codec-missing", text, clock.instant());
+            ifStillPinned(root, () -> codecFaults.putIfAbsent(root.cid(), problem));
+        }
     }
 
     /** Walks every pin and records what is wrong with it; returns false if records of pins were unreadable. */
@@ -151,13 +172,14 @@ final class PinHealth {
 
     /** Drops what is recorded about a CID that is not pinned any more. */
     void forgetIfUnpinned(Cid cid) {
-        if (!damage.hasPin(cid) && !oddPins.containsKey(cid)) {
+        if (!damage.hasPin(cid) && !oddPins.containsKey(cid) && !codecFaults.containsKey(cid)) {
             return;
         }
         pins.locked(cid, () -> {
             if (pins.depth(cid) == null) {
                 damage.forgetPin(cid);
                 oddPins.remove(cid);
+                codecFaults.remove(cid);
             }
         });
     }
@@ -166,6 +188,7 @@ final class PinHealth {
     List<Problem> problems() {
         List<Problem> all = new ArrayList<>(damage.problems());
         oddPins.values().stream().min(Comparator.comparing(Problem::since)).ifPresent(all::add);
+        codecFaults.values().stream().min(Comparator.comparing(Problem::since)).ifPresent(all::add);
         Instant since = unreadableSince;
         if (since != null) {
             all.add(new Problem(

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.NodeRows.Entry;
 import org.pinion.ipfsconnector.embedded.Pins.Root;
 import org.pinion.ipfsconnector.embedded.Trail.Step;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -45,6 +46,7 @@ final class PinScan {
     private final Set<Cid> damaged = new LinkedHashSet<>();
     private @Nullable Cid opaque;
     private @Nullable String oddity;
+    private @Nullable String codecFault;
 
     /**
      * What a walk of one pin found.
@@ -52,11 +54,13 @@ final class PinScan {
      * @param damaged the first of its corrupt or missing blocks
      * @param opaque a block whose links could not be followed, so that the pin may have blocks that were not visited
      * @param oddity why the pin could not be made today, although nothing is damaged
+     * @param codecFault why a block is opaque, if the codec of a bundle is missing or fails
      */
     record Result(
             List<Cid> damaged,
             @Nullable Cid opaque,
-            @Nullable String oddity) {}
+            @Nullable String oddity,
+            @Nullable String codecFault) {}
 
     /** @param visitor receives every block of a pin, present or not, at least once; what it throws ends the walk */
     PinScan(Blockstore store, Consumer<Cid> visitor) {
@@ -86,6 +90,7 @@ final class PinScan {
         damaged.clear();
         opaque = null;
         oddity = null;
+        codecFault = null;
         Trail trail = new Trail(cid -> links(cid, store.get(cid)));
         for (Step step = new Step(root.cid(), root.depth(), 0); step != null; step = trail.next()) {
             if (Thread.currentThread().isInterrupted()) {
@@ -106,7 +111,7 @@ final class PinScan {
             // the next pin may skip only what is known to be complete
             visited = new VisitedNodes();
         }
-        return new Result(List.copyOf(damaged), opaque, oddity);
+        return new Result(List.copyOf(damaged), opaque, oddity, codecFault);
     }
 
     /** Returns the links to follow. */
@@ -143,8 +148,15 @@ final class PinScan {
         try {
             return DagLinks.of(cid, data);
         } catch (IllegalArgumentException undecodable) {
-            // pinning cannot follow these links either, so the pin has never held anything below them
-            oddity = "the links of its block " + cid + " cannot be decoded: " + undecodable.getMessage();
+            String reason = "the links of its block " + cid + " cannot be decoded: " + undecodable.getMessage();
+            if (CodecRegistry.isBuiltIn(cid.codec())) {
+                // pinning cannot follow these links either, so the pin has never held anything below them
+                oddity = reason;
+            } else {
+                // the pin may have been made while the codec's bundle, or a working version of it, was installed
+                opaque = cid;
+                codecFault = reason;
+            }
             return List.of();
         }
     }

@@ -29,12 +29,15 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.NodeRows.Entry;
 import org.pinion.ipfsconnector.embedded.Trail.Step;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.dag.UnknownCodecException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.pintracker.PinErrors;
 
 /**
  * Walks a DAG depth first and fetches what is missing, many blocks at once. What was seen is held by a {@link Kept}, which
@@ -182,6 +185,10 @@ final class PinWalk {
                     ErrorCode.TOO_LARGE,
                     "the DAG is deeper than the limit of " + DagLinks.MAX_DEPTH + " levels at block " + cid);
         }
+        if (step.depth() != 0 && CodecRegistry.find(cid.codec()).isEmpty()) {
+            // The CID shows this, so the pin need not wait for a block that it cannot use.
+            throw undecodable(cid, new UnknownCodecException(cid.codec()));
+        }
         if (hash.code() == Multihash.IDENTITY) {
             enter(step, hash.digest());
             return;
@@ -225,8 +232,21 @@ final class PinWalk {
         try {
             return DagLinks.of(cid, data);
         } catch (IllegalArgumentException e) {
-            throw new ClusterException(ErrorCode.BAD_REQUEST, "cannot pin below " + cid + ": " + e.getMessage(), e);
+            throw undecodable(cid, e);
         }
+    }
+
+    /** The first words tell the pin tracker not to retry; see {@link PinErrors#isPermanent}. */
+    private static ClusterException undecodable(Cid cid, IllegalArgumentException cause) {
+        if (cause instanceof UnknownCodecException) {
+            return new ClusterException(
+                    ErrorCode.NOT_SUPPORTED,
+                    cause.getMessage() + ": cannot read the links of block " + cid
+                            + "; install a bundle with that codec, then run \"recover\"",
+                    cause);
+        }
+        return new ClusterException(
+                ErrorCode.BAD_REQUEST, PinErrors.MALFORMED_BLOCK + " " + cid + ": " + cause.getMessage(), cause);
     }
 
     private void want(Step step) {

@@ -161,8 +161,14 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
         Blockstore blocks = storage.blocks();
         if (damage.isUnlocated()) {
             long generation = damage.generation();
-            // a pin that cannot be listed may need the block too
-            if (storage.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {})) {
+            // a pin that cannot be listed, or whose codec is missing, may need the block too
+            AtomicBoolean decoded = new AtomicBoolean(true);
+            boolean listed = storage.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {
+                if (result.codecFault() != null) {
+                    decoded.set(false);
+                }
+            });
+            if (listed && decoded.get()) {
                 damage.audited(generation);
             }
         }

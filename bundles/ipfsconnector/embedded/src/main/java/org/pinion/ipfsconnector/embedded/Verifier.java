@@ -15,7 +15,9 @@ package org.pinion.ipfsconnector.embedded;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -63,8 +65,16 @@ final class Verifier {
 
     private void scanPins(PinScan scan, NodeIntegrity.Report report) throws IOException {
         boolean readable;
+        List<String> unchecked = new ArrayList<>(1);
         try {
             readable = health.scanAll(scan, (root, result) -> {
+                if (result.codecFault() != null && result.damaged().isEmpty()) {
+                    // it is neither known to be complete nor known to be damaged
+                    if (unchecked.isEmpty()) {
+                        unchecked.add("pin " + root.cid() + ", because " + result.codecFault());
+                    }
+                    return;
+                }
                 try {
                     report.pin(root.cid(), result.damaged());
                 } catch (IOException e) {
@@ -78,6 +88,12 @@ final class Verifier {
         if (!readable) {
             throw new ClusterException(
                     ErrorCode.STORAGE, PinHealth.UNREADABLE_PINS + ", so some pins were not checked");
+        }
+        if (!unchecked.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "some pins were not checked, such as " + unchecked.get(0)
+                            + "; check them on a running peer that has a bundle with that codec");
         }
     }
 }

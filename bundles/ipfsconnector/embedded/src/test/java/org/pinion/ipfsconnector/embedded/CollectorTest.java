@@ -81,7 +81,9 @@ class CollectorTest {
 
     @Test
     void aDirectPinOfAnUnknownCodecNeedsNoDecoding() throws Exception {
-        node.ipfs.pin(TestNode.direct(Cid.parse("baguqeaacpn6q"))).join();
+        node.ipfs
+                .pin(TestNode.direct(Cid.v1(Cid.LIBP2P_KEY, Multihash.identity(new byte[] {1}))))
+                .join();
         List<Block> garbage = garbage();
 
         assertThat(node.collect()).hasSameSizeAs(garbage);
@@ -90,7 +92,7 @@ class CollectorTest {
 
     @Test
     void aRecursivePinThatCannotBeDecodedIsKeptAndNamed() throws Exception {
-        byte[] data = "{}".getBytes(StandardCharsets.UTF_8);
+        byte[] data = "{".getBytes(StandardCharsets.UTF_8);
         Cid odd = put(List.of(new Block(Cid.v1(0x129, Multihash.sha256(data)), data)));
         new Pins(store).put(odd, Pins.ALL, () -> false);
         List<Block> garbage = garbage();

@@ -15,7 +15,6 @@ package org.pinion.ipld.dag;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -39,7 +38,18 @@ final class CborReader {
     private static final int BREAK = 0xff;
     private static final int INDEFINITE = 31;
 
+    /** What a reader accepts. */
+    enum Dialect {
+        /** No tags but links, and only finite floats. */
+        STRICT,
+        /** Also other tags, which are ignored, and any float. */
+        LENIENT,
+        /** As {@link #LENIENT}, but without links. */
+        PLAIN
+    }
+
     private final byte[] in;
+    private final Dialect dialect;
     private int at;
     // the head that was read last
     private int major;
@@ -47,7 +57,12 @@ final class CborReader {
     private long argument;
 
     CborReader(byte[] in) {
+        this(in, Dialect.STRICT);
+    }
+
+    CborReader(byte[] in, Dialect dialect) {
         this.in = in;
+        this.dialect = dialect;
     }
 
     void end() {
@@ -66,7 +81,7 @@ final class CborReader {
             case TEXT -> text();
             case LIST -> list(depth);
             case MAP -> map(depth);
-            case TAG -> link(depth);
+            case TAG -> isIgnoredTag() ? value(depth + 1) : link(depth);
             default -> simple();
         };
     }
@@ -90,7 +105,13 @@ final class CborReader {
                     skip(depth + 1, links);
                 }
             }
-            case TAG -> links.add(link(depth));
+            case TAG -> {
+                if (isIgnoredTag()) {
+                    skip(depth + 1, links);
+                } else {
+                    links.add(link(depth));
+                }
+            }
             default -> simple();
         }
     }
@@ -117,8 +138,12 @@ final class CborReader {
         return map;
     }
 
+    private boolean isIgnoredTag() {
+        return dialect != Dialect.STRICT && argument != LINK_TAG;
+    }
+
     private Cid link(int depth) {
-        if (argument != LINK_TAG) {
+        if (argument != LINK_TAG || dialect == Dialect.PLAIN) {
             throw bad("tag " + Long.toUnsignedString(argument) + " is not allowed");
         }
         head(depth + 1);
@@ -150,7 +175,7 @@ final class CborReader {
     }
 
     private double finite(double value) {
-        if (!Double.isFinite(value)) {
+        if (dialect == Dialect.STRICT && !Double.isFinite(value)) {
             throw bad("float " + value + " is not allowed");
         }
         return value;
@@ -161,12 +186,14 @@ final class CborReader {
         int mantissa = bits & 0x3ff;
         double magnitude = exponent == 0
                 ? mantissa * 0x1p-24
-                : exponent == 31 ? Double.NaN : (mantissa + 1024) * Math.scalb(1.0, exponent - 25);
+                : exponent == 31
+                        ? (mantissa == 0 ? Double.POSITIVE_INFINITY : Double.NaN)
+                        : (mantissa + 1024) * Math.scalb(1.0, exponent - 25);
         return (bits & 0x8000) == 0 ? magnitude : -magnitude;
     }
 
     private String text() {
-        return new String(bytes(), StandardCharsets.UTF_8);
+        return LosslessUtf8.decode(bytes());
     }
 
     private byte[] bytes() {
@@ -267,6 +294,7 @@ final class CborReader {
     }
 
     private IllegalArgumentException bad(String what) {
-        return new IllegalArgumentException("bad dag-cbor at byte " + at + ": " + what);
+        return new IllegalArgumentException(
+                "bad " + (dialect == Dialect.PLAIN ? "cbor" : "dag-cbor") + " at byte " + at + ": " + what);
     }
 }

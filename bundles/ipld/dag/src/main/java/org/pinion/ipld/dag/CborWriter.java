@@ -16,22 +16,31 @@ package org.pinion.ipld.dag;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 
-/** Writes canonical dag-cbor. */
+/** Writes canonical dag-cbor, or plain cbor, which has no links and keeps the order of map keys. */
 final class CborWriter {
     private static final Comparator<byte[]> KEY_ORDER =
             Comparator.<byte[]>comparingInt(key -> key.length).thenComparing(Arrays::compareUnsigned);
     private static final BigInteger MAX_HEAD = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final boolean dag;
+
+    CborWriter() {
+        this(true);
+    }
+
+    CborWriter(boolean dag) {
+        this.dag = dag;
+    }
 
     byte[] toBytes() {
         return out.toByteArray();
@@ -53,7 +62,7 @@ final class CborWriter {
         } else if (value instanceof byte[] bytes) {
             bytes(CborReader.BYTES, bytes);
         } else if (value instanceof String text) {
-            bytes(CborReader.TEXT, text.getBytes(StandardCharsets.UTF_8));
+            bytes(CborReader.TEXT, LosslessUtf8.encode(text));
         } else if (value instanceof Boolean bool) {
             out.write(bool ? 0xf5 : 0xf4);
         } else if (value instanceof Number number) {
@@ -65,21 +74,37 @@ final class CborWriter {
     }
 
     private void map(Map<?, ?> map, int depth) {
-        TreeMap<byte[], @Nullable Object> sorted = new TreeMap<>(KEY_ORDER);
+        List<Field> fields = new ArrayList<>(map.size());
         map.forEach((key, value) -> {
             if (!(key instanceof String text)) {
                 throw new IllegalArgumentException("dag-cbor map key is not a string: " + key);
             }
-            sorted.put(text.getBytes(StandardCharsets.UTF_8), value);
+            fields.add(new Field(LosslessUtf8.encode(text), value));
         });
-        head(CborReader.MAP, sorted.size());
-        sorted.forEach((key, value) -> {
-            bytes(CborReader.TEXT, key);
-            value(value, depth + 1);
-        });
+        if (dag) {
+            fields.sort(Comparator.comparing(field -> field.key, KEY_ORDER));
+        }
+        head(CborReader.MAP, fields.size());
+        for (Field field : fields) {
+            bytes(CborReader.TEXT, field.key);
+            value(field.value, depth + 1);
+        }
+    }
+
+    private static final class Field {
+        private final byte[] key;
+        private final @Nullable Object value;
+
+        Field(byte[] key, @Nullable Object value) {
+            this.key = key;
+            this.value = value;
+        }
     }
 
     private void link(Cid cid) {
+        if (!dag) {
+            throw new IllegalArgumentException("cbor has no form for links; use dag-cbor");
+        }
         byte[] bytes = cid.bytes();
         head(CborReader.TAG, CborReader.LINK_TAG);
         head(CborReader.BYTES, bytes.length + 1L);

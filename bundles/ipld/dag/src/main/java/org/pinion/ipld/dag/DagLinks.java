@@ -13,7 +13,6 @@
  */
 package org.pinion.ipld.dag;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -27,31 +26,12 @@ public final class DagLinks {
     /**
      * Returns the links of a block in the order of the encoding, repetitions included.
      *
-     * @param cid the block's address: its codec says how to read the bytes (raw, dag-pb, dag-cbor)
+     * @param cid the block's address: its codec in the {@link CodecRegistry} says how to read the bytes
      * @param data the block's bytes
-     * @throws IllegalArgumentException if the codec is another one or the bytes are malformed
+     * @throws UnknownCodecException if the registry has no such codec
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static List<Cid> of(Cid cid, byte[] data) {
-        long codec = cid.codec();
-        if (codec == Cid.RAW) {
-            return List.of();
-        }
-        if (codec == Cid.DAG_PB) {
-            return ofDagPb(data);
-        }
-        if (codec == Cid.DAG_CBOR) {
-            return DagCbor.links(data);
-        }
-        throw new IllegalArgumentException("cannot read the links of " + cid + ": codec 0x" + Long.toHexString(codec)
-                + " is not one of raw, dag-pb and dag-cbor");
-    }
-
-    private static List<Cid> ofDagPb(byte[] data) {
-        List<PbLink> links = DagPb.decode(data).links();
-        List<Cid> targets = new ArrayList<>(links.size());
-        for (PbLink link : links) {
-            targets.add(link.cid());
-        }
-        return targets;
+        return CodecRegistry.require(cid.codec()).links(data);
     }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -52,7 +53,9 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PeriodicRecovery;
 import org.pinion.spi.pintracker.PinCount;
+import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinRetries;
 import org.pinion.spi.pintracker.PinTracker;
@@ -74,6 +77,7 @@ public abstract class AbstractTracker
                 PinCount,
                 PinReconciler,
                 PinRetries,
+                PeriodicRecovery,
                 RetainedCopies,
                 FigureSource,
                 ProblemSource {
@@ -404,9 +408,23 @@ public abstract class AbstractTracker
 
     @Override
     public final Cursor<PinInfo> recoverAll() {
+        return recoverThose(cid -> true);
+    }
+
+    @Override
+    public final Cursor<PinInfo> recoverRetryable() {
+        return recoverThose(cid -> !failedPermanently(cid));
+    }
+
+    private Cursor<PinInfo> recoverThose(Predicate<Cid> wanted) {
         reconcile();
         engine.nothingLeft();
-        return statuses.open().filter(this::retried).map(statuses::known);
+        return statuses.open().filter(cid -> wanted.test(cid) && retried(cid)).map(statuses::known);
+    }
+
+    private boolean failedPermanently(Cid cid) {
+        var known = statuses.known(cid).status();
+        return known.status() == TrackerStatus.PIN_ERROR && PinErrors.isPermanent(known.error());
     }
 
     private void tell(Cid cid, TrackerStatus status, String error, int attempts) {

@@ -339,7 +339,11 @@ final class Engine {
 
     private void failed(Cid cid, TrackRow row) {
         results.put(cid, row);
-        retries.failed(cid, row.attempts());
+        if (PinErrors.isPermanent(row.error())) {
+            retries.settled(cid);
+        } else {
+            retries.failed(cid, row.attempts());
+        }
     }
 
     /** The pause after a failure is over. */

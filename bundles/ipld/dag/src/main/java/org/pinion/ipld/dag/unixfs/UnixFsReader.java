@@ -18,12 +18,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
-import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.dag.CodecRegistry;
+import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.multiformats.Cid;
@@ -127,13 +127,27 @@ public final class UnixFsReader {
     }
 
     /**
-     * Follows a path from a root through directories, links of dag-pb nodes, and maps and lists of dag-cbor. Symbolic links
-     * are not followed.
+     * Follows a path from a root through directories, links of dag-pb nodes, and the maps and lists of other codecs.
+     * Symbolic links are not followed.
      *
      * @param path names with slashes between them; empty names count for nothing, so an empty path is the root
      * @throws NoSuchEntryException if a name is not there
      */
     public Cid resolve(Cid root, String path) throws IOException {
+        return resolve(root, path, true);
+    }
+
+    /**
+     * Follows an {@code /ipld/} path, in which a dag-pb node is a map like any other: {@code Links/0/Hash} leads to the
+     * target of its first link.
+     *
+     * @throws NoSuchEntryException if a name is not there
+     */
+    public Cid resolveDataModel(Cid root, String path) throws IOException {
+        return resolve(root, path, false);
+    }
+
+    private Cid resolve(Cid root, String path, boolean unixFs) throws IOException {
         List<String> names = new ArrayList<>();
         for (String name : path.split("/", -1)) {
             if (!name.isEmpty()) {
@@ -142,8 +156,8 @@ public final class UnixFsReader {
         }
         Cid at = root;
         for (int i = 0; i < names.size(); ) {
-            if (at.codec() == Cid.DAG_CBOR) {
-                Inside inside = insideCbor(at, names, i);
+            if (!unixFs || (at.codec() != Cid.DAG_PB && at.codec() != Cid.RAW)) {
+                Inside inside = insideBlock(at, names, i);
                 at = inside.target();
                 i = inside.next();
             } else {
@@ -176,11 +190,11 @@ public final class UnixFsReader {
 
     private record Inside(Cid target, int next) {}
 
-    /** Goes on inside one dag-cbor block until a link leads out of it. */
-    private Inside insideCbor(Cid block, List<String> names, int from) throws IOException {
+    /** Goes on inside one block until a link leads out of it. */
+    private Inside insideBlock(Cid block, List<String> names, int from) throws IOException {
         Object value;
         try {
-            value = DagCbor.decode(nodes.bytes(block));
+            value = CodecRegistry.require(block.codec()).decode(nodes.bytes(block));
         } catch (IllegalArgumentException e) {
             throw new IOException("block " + block + ": " + e.getMessage(), e);
         }
@@ -196,15 +210,9 @@ public final class UnixFsReader {
     }
 
     private static @Nullable Object field(@Nullable Object value, String name, Cid block) throws IOException {
-        if (value instanceof Map<?, ?> map && map.containsKey(name)) {
-            return map.get(name);
+        if (!DataModel.has(value, name)) {
+            throw new NoSuchEntryException(name, block);
         }
-        if (value instanceof List<?> list && name.length() < 10 && name.matches("[0-9]+")) {
-            int index = Integer.parseInt(name);
-            if (index < list.size()) {
-                return list.get(index);
-            }
-        }
-        throw new NoSuchEntryException(name, block);
+        return DataModel.get(value, name);
     }
 }
