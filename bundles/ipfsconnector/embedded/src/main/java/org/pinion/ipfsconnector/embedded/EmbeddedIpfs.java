@@ -62,6 +62,7 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
+import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.NodeNetwork;
@@ -98,6 +99,7 @@ public final class EmbeddedIpfs
                 IpfsBlocks,
                 IpfsRepo,
                 IpfsSwarm,
+                NodeBandwidth,
                 NodeBlocks,
                 NodeIntegrity,
                 NodeNetwork,
@@ -468,5 +470,10 @@ public final class EmbeddedIpfs
     @Override
     public Traffic traffic() {
         return network.traffic();
+    }
+
+    @Override
+    public Map<String, NodeBandwidth.Usage> bandwidth() {
+        return network.bandwidth();
     }
 }
