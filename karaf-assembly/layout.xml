@@ -32,20 +32,9 @@
       <fileset dir="${programs}" includes="**/*.jar" />
     </copy>
 
-    <!-- Without their signatures, which nobody checks here: they cost time at every start and keep classes out of the archive. -->
-    <antcall target="unsigned">
-      <param name="jar" value="org/bouncycastle/bcprov-jdk18on/${bouncycastle.version}/bcprov-jdk18on-${bouncycastle.version}.jar" />
-    </antcall>
-    <antcall target="unsigned">
-      <param name="jar" value="org/bouncycastle/bcutil-jdk18on/${bouncycastle.version}/bcutil-jdk18on-${bouncycastle.version}.jar" />
-    </antcall>
-    <antcall target="unsigned">
-      <param name="jar" value="org/bouncycastle/bcpkix-jdk18on/${bouncycastle.version}/bcpkix-jdk18on-${bouncycastle.version}.jar" />
-    </antcall>
-
-    <antcall target="recompiled" />
+    <!-- Only our own jars: those of others stay as they were published, so that their hashes can be checked. -->
     <java sourcefile="src/main/build/StoredJars.java" fork="true" failonerror="true">
-      <arg value="${dist}/system" />
+      <arg value="${dist}/system/org/pinion" />
     </java>
 
     <copy todir="${dist}/bin">
@@ -57,7 +46,16 @@
     <chmod perm="755">
       <fileset dir="${dist}/bin" />
     </chmod>
-    <copy todir="${dist}" file="../LICENSE" />
+    <copy todir="${dist}">
+      <fileset dir=".." includes="LICENSE,NOTICE" />
+      <fileset dir="src/main/doc" />
+    </copy>
+    <copy todir="${dist}/licenses/spdx">
+      <fileset dir="${project.build.directory}/spdx/licenses" />
+    </copy>
+    <java sourcefile="src/main/build/LicenseFiles.java" fork="true" failonerror="true">
+      <arg value="${dist}" />
+    </java>
 
     <!-- A program's class path is the manifest of one small jar; paths in it are relative to that jar. Ours come first, as
          who looks for a provider opens one jar after the other. -->
@@ -91,38 +89,5 @@
     </checksum>
     <echo file="${dist}/lib/programs/stamp">${stamp}
 </echo>
-  </target>
-
-  <!-- picocli's classes are in the format of Java 5, which no class archive takes: the same sources, compiled for today's Java. -->
-  <target name="recompiled">
-    <property name="picocli" location="${project.build.directory}/picocli" />
-    <property name="picocli.jar" location="${dist}/system/info/picocli/picocli/${picocli.version}/picocli-${picocli.version}.jar" />
-    <delete dir="${picocli}" />
-    <mkdir dir="${picocli}/classes" />
-    <unzip src="programs/target/sources/picocli-sources.jar" dest="${picocli}/sources">
-      <patternset includes="picocli/*.java" />
-    </unzip>
-    <javac srcdir="${picocli}/sources" destdir="${picocli}/classes" release="17" encoding="UTF-8" includeantruntime="false" nowarn="true" debug="true">
-      <compilerarg value="-XDstringConcat=inline" />
-    </javac>
-    <unzip src="${picocli.jar}" dest="${picocli}/classes">
-      <patternset excludes="picocli/**" />
-    </unzip>
-    <jar destfile="${picocli}/picocli.jar" basedir="${picocli}/classes" manifest="${picocli}/classes/META-INF/MANIFEST.MF" modificationtime="${project.build.outputTimestamp}" />
-    <move file="${picocli}/picocli.jar" tofile="${picocli.jar}" preservelastmodified="true" />
-  </target>
-
-  <target name="unsigned">
-    <property name="unsigned" location="${project.build.directory}/unsigned" />
-    <delete dir="${unsigned}" />
-    <unzip src="${dist}/system/${jar}" dest="${unsigned}">
-      <patternset includes="META-INF/MANIFEST.MF" />
-    </unzip>
-    <!-- The first section describes the bundle, the others only hold digests. -->
-    <replaceregexp file="${unsigned}/META-INF/MANIFEST.MF" flags="s" match="\r?\n\r?\nName:.*" replace="${line.separator}${line.separator}" />
-    <jar destfile="${unsigned}/unsigned.jar" manifest="${unsigned}/META-INF/MANIFEST.MF" filesetmanifest="skip" modificationtime="${project.build.outputTimestamp}">
-      <zipfileset src="${dist}/system/${jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/*.EC" />
-    </jar>
-    <move file="${unsigned}/unsigned.jar" tofile="${dist}/system/${jar}" preservelastmodified="true" />
   </target>
 </project>

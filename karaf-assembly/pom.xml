@@ -44,6 +44,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Only for the order of the build: layout.xml reads that module's target folder. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>pinion-programs</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -96,6 +110,31 @@
                   <filtering>true</filtering>
                 </resource>
               </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The texts of the licences that NOTICE names, from the SPDX list that this library carries. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licenses</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.cyclonedx</groupId>
+                  <artifactId>cyclonedx-core-java</artifactId>
+                  <version>${cyclonedx.version}</version>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <includes>licenses/BSD-2-Clause.txt,licenses/BSD-3-Clause.txt,licenses/bzip2-1.0.6.txt,licenses/MIT.txt,licenses/MPL-2.0.txt,licenses/Zlib.txt</includes>
+              <outputDirectory>${project.build.directory}/spdx</outputDirectory>
             </configuration>
           </execution>
         </executions>

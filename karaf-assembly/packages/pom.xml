@@ -20,7 +20,7 @@
     <dependency>
       <groupId>org.cyclonedx</groupId>
       <artifactId>cyclonedx-core-java</artifactId>
-      <version>11.0.1</version>
+      <version>${cyclonedx.version}</version>
     </dependency>
     <!-- What that one uses, and other modules have for tests or in Karaf only. -->
     <dependency>
@@ -33,7 +33,36 @@
       <artifactId>slf4j-api</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- Only for the order of the build: packages and tests read the distribution. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>pinion-karaf</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <pinion.version>${project.version}</pinion.version>
+            <pinion.karaf.version>${karaf.version}</pinion.karaf.version>
+            <pinion.maven.repository>${settings.localRepository}</pinion.maven.repository>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <!-- On Linux: what ./pinion package makes of the distribution, in target/packages. -->

@@ -96,25 +96,6 @@
               <outputDirectory>${project.build.directory}/repository</outputDirectory>
             </configuration>
           </execution>
-          <execution>
-            <id>sources</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>info.picocli</groupId>
-                  <artifactId>picocli</artifactId>
-                  <version>${picocli.version}</version>
-                  <classifier>sources</classifier>
-                </artifactItem>
-              </artifactItems>
-              <stripVersion>true</stripVersion>
-              <outputDirectory>${project.build.directory}/sources</outputDirectory>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>

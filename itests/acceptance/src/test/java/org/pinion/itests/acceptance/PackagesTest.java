@@ -71,6 +71,21 @@ class PackagesTest {
     }
 
     @Test
+    void everyArchiveAndPackageHasTheReadmeTheNoticeAndTheLicences() {
+        debian().run(PACKAGES, """
+                        for file in $(find /mnt -name '*.tar.gz' -o -name '*.deb'); do
+                            case $file in
+                                *.deb) dpkg-deb --contents "$file" ;;
+                                *) tar -tzf "$file" ;;
+                            esac >/tmp/listing
+                            for name in README.md LICENSE NOTICE licenses/spdx/BSD-3-Clause.txt; do
+                                grep -Eq "(^[^/]*|/usr/lib/pinion)/$name$" /tmp/listing || { echo "$file lacks $name" >&2; exit 1; }
+                            done
+                        done
+                        """).expectSuccess();
+    }
+
+    @Test
     void theArchiveWithoutARuntimeAsksForJavaAndTakesTheOneItIsGiven() {
         Debian debian = debian();
         String unpack = """

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.config.ConfigFiles;
 import org.pinion.spi.config.ConfigFiles.Reading;
 
@@ -26,6 +28,16 @@ public final class Daemon {
     public static final String SHELL = "pinion.shell";
 
     private Daemon() {}
+
+    /**
+     * Starts loading BouncyCastle on another thread, and returns at once. {@link #run} needs it to check the peer's key, and Java
+     * verifies the signature of its jar for a fifth of a second, which can pass while the caller reads its command line.
+     */
+    public static void preloadCryptography() {
+        Thread thread = new Thread(() -> PrivateKey.generate(KeyType.ED25519), "pinion-launcher-preload");
+        thread.setDaemon(true);
+        thread.start();
+    }
 
     /**
      * Locks the folder, checks its configuration, and runs the peer until a signal ends it. Nothing listens before all of it

@@ -15,17 +15,45 @@ package org.pinion.ipld.multiformats;
 
 import java.nio.ByteBuffer;
 import org.bouncycastle.crypto.Digest;
+import org.bouncycastle.crypto.digests.Blake2bDigest;
+import org.bouncycastle.crypto.digests.Blake2sDigest;
+import org.bouncycastle.crypto.digests.Blake3Digest;
+import org.bouncycastle.crypto.digests.KeccakDigest;
+import org.bouncycastle.crypto.digests.SHAKEDigest;
 
-/** A hash function that the JDK does not have. */
+/**
+ * A hash function that the JDK does not have. Only this class names BouncyCastle's digests: the first class that a program loads
+ * from that signed jar costs it a fifth of a second, which commands that use the JDK's functions must not pay.
+ */
 final class BouncyHasher implements Hasher {
     private static final int COPY_BYTES = 8192;
 
     private final long code;
     private final Digest digest;
 
-    BouncyHasher(long code, Digest digest) {
+    private BouncyHasher(long code, Digest digest) {
         this.code = code;
         this.digest = digest;
+    }
+
+    static Hasher keccak(long code, int bits) {
+        return new BouncyHasher(code, new KeccakDigest(bits));
+    }
+
+    static Hasher shake(long code, int bits) {
+        return new BouncyHasher(code, new SHAKEDigest(bits));
+    }
+
+    static Hasher blake3(long code, int bits) {
+        return new BouncyHasher(code, new Blake3Digest(bits));
+    }
+
+    static Hasher blake2b(long code, int bits) {
+        return new BouncyHasher(code, new Blake2bDigest(bits));
+    }
+
+    static Hasher blake2s(long code, int bits) {
+        return new BouncyHasher(code, new Blake2sDigest(bits));
     }
 
     @Override

@@ -24,11 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.bouncycastle.crypto.digests.Blake2bDigest;
-import org.bouncycastle.crypto.digests.Blake2sDigest;
-import org.bouncycastle.crypto.digests.Blake3Digest;
-import org.bouncycastle.crypto.digests.KeccakDigest;
-import org.bouncycastle.crypto.digests.SHAKEDigest;
 
 /**
  * Hash functions by their multihash name or code. Names are those of the multicodec table and read in any case.
@@ -74,22 +69,22 @@ public final class Hashes {
         addJdk("sha3-512", 0x14, "SHA3-512");
         BY_NAME.put("sha3", byCodeOrThrow(0x14));
         add("dbl-sha2-256", 0x56, () -> new JdkHasher(0x56, jdkDigest("SHA-256"), true));
-        add("keccak-224", 0x1a, () -> new BouncyHasher(0x1a, new KeccakDigest(224)));
-        add("keccak-256", 0x1b, () -> new BouncyHasher(0x1b, new KeccakDigest(256)));
-        add("keccak-384", 0x1c, () -> new BouncyHasher(0x1c, new KeccakDigest(384)));
-        add("keccak-512", 0x1d, () -> new BouncyHasher(0x1d, new KeccakDigest(512)));
-        add("shake-128", 0x18, () -> new BouncyHasher(0x18, new SHAKEDigest(128)));
-        add("shake-256", 0x19, () -> new BouncyHasher(0x19, new SHAKEDigest(256)));
-        add("blake3", BLAKE3, () -> new BouncyHasher(BLAKE3, new Blake3Digest(256)));
+        add("keccak-224", 0x1a, () -> BouncyHasher.keccak(0x1a, 224));
+        add("keccak-256", 0x1b, () -> BouncyHasher.keccak(0x1b, 256));
+        add("keccak-384", 0x1c, () -> BouncyHasher.keccak(0x1c, 384));
+        add("keccak-512", 0x1d, () -> BouncyHasher.keccak(0x1d, 512));
+        add("shake-128", 0x18, () -> BouncyHasher.shake(0x18, 128));
+        add("shake-256", 0x19, () -> BouncyHasher.shake(0x19, 256));
+        add("blake3", BLAKE3, () -> BouncyHasher.blake3(BLAKE3, 256));
         for (int bytes = 1; bytes <= 64; bytes++) {
             int bits = bytes * 8;
             long code = 0xb200L + bytes;
-            add("blake2b-" + bits, code, () -> new BouncyHasher(code, new Blake2bDigest(bits)));
+            add("blake2b-" + bits, code, () -> BouncyHasher.blake2b(code, bits));
         }
         for (int bytes = 1; bytes <= 32; bytes++) {
             int bits = bytes * 8;
             long code = 0xb240L + bytes;
-            add("blake2s-" + bits, code, () -> new BouncyHasher(code, new Blake2sDigest(bits)));
+            add("blake2s-" + bits, code, () -> BouncyHasher.blake2s(code, bits));
         }
     }
 
@@ -146,7 +141,7 @@ public final class Hashes {
         if (digestBytes > longest(code)) {
             throw new IllegalArgumentException("requested length was too large for digest");
         }
-        Hasher longer = new BouncyHasher(BLAKE3, new Blake3Digest(digestBytes * 8));
+        Hasher longer = BouncyHasher.blake3(BLAKE3, digestBytes * 8);
         longer.update(data);
         return longer.digest();
     }
