@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The packages that others compile against, compared with {@code etc/build/contracts.txt} by the rules of semantic
+ * The packages that others compile against (values, contracts and the Java client), compared with {@code etc/build/contracts.txt} by the rules of semantic
  * versioning: what breaks callers or implementers needs a new major version, what adds to a contract a new minor one.
  * {@code ./pinion contracts} takes a change whose versions are right into that file.
  */
@@ -44,8 +44,9 @@ class ContractsTest {
 
     @BeforeAll
     static void read() throws Exception {
-        built = Signatures.of(
-                Bundles.rows().stream().filter(row -> row.layer() <= 2).toList());
+        built = Signatures.of(Bundles.rows().stream()
+                .filter(row -> row.layer() <= 2 || row.folder().equals("client"))
+                .toList());
         agreed = Files.exists(FILE) ? Signatures.parse(Bundles.lines(FILE)) : built;
     }
 
@@ -91,6 +92,20 @@ class ContractsTest {
                 .containsPattern("from (\\d+)\\.\\d+\\.0 to \\1\\.\\d+\\.0");
     }
 
+    @Test
+    void aMethodOrAPackageThatTheJavaClientLosesIsABreak() throws Exception {
+        List<String> lines = new ArrayList<>(built.text());
+        int client = lines.indexOf("PACKAGE MINOR MAJOR org.pinion.client");
+        assertThat(client).isNotNegative();
+        lines.addAll(client + 2, List.of("..METHOD MINOR MAJOR gone()", "...RETURN MINOR MAJOR void"));
+        lines.add("PACKAGE MINOR MAJOR org.pinion.client.gone");
+
+        assertThat(faults(Signatures.parse(lines), built))
+                .satisfiesExactly(
+                        fault -> assertThat(fault).contains("org.pinion.client.gone is no longer exported"),
+                        fault -> assertThat(fault).contains("org.pinion.client changed (MAJOR)", "gone()"));
+    }
+
     /** The lines without a class and what belongs to it. */
     private static List<String> upTo(List<String> lines, String what, List<String> all) {
         List<String> kept = new ArrayList<>();
@@ -123,6 +138,9 @@ class ContractsTest {
 
     private static List<String> faults(Signatures older, Signatures newer) {
         List<String> faults = new ArrayList<>();
+        older.packages().keySet().stream()
+                .filter(name -> !newer.packages().containsKey(name))
+                .forEach(name -> faults.add("package " + name + " is no longer exported, which breaks its users"));
         newer.packages().forEach((name, tree) -> {
             Tree before = older.packages().get(name);
             if (before != null) {
