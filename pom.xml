@@ -109,13 +109,16 @@
     <pinion.url>https://pinion.invalid</pinion.url>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
-    <pinion.test.jvm>-XX:+UseSerialGC</pinion.test.jvm>
+    <!-- Most test runs end before the optimising compiler pays for its CPU time. -->
+    <pinion.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</pinion.test.jvm>
+    <pinion.test.reporting>junit.platform.reporting.open.xml.enabled = false</pinion.test.reporting>
     <pinion.errorprone>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsGetClass:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finalize:ERROR</pinion.errorprone>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
     <bnd.version>7.3.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <cyclonedx.version>11.0.1</cyclonedx.version>
     <errorprone.version>2.42.0</errorprone.version>
     <h2.version>2.4.240</h2.version>
     <jackson.version>2.22.4</jackson.version>
@@ -743,12 +746,11 @@
           <configuration>
             <argLine>-Xmx512m ${pinion.test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- What fails once and then passes is listed as a flake at the end of the build. -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
             <properties>
               <configurationParameters>
                 jqwik.database = ${project.build.directory}/jqwik-database
                 jqwik.reporting.onlyfailures = true
+                ${pinion.test.reporting}
               </configurationParameters>
             </properties>
             <systemPropertyVariables>
@@ -961,6 +963,31 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!--
+      With -Dpinion.reports=FOLDER: JUnit's own reports, which etc/build/TestSummary.java reads. Those of Surefire
+      omit a class whose @BeforeAll skips it.
+    -->
+    <profile>
+      <id>reports</id>
+      <activation>
+        <property>
+          <name>pinion.reports</name>
+        </property>
+      </activation>
+      <properties>
+        <pinion.test.reporting>
+          junit.platform.reporting.open.xml.enabled = true
+          junit.platform.reporting.output.dir = ${pinion.reports}/${project.artifactId}/{uniqueNumber}
+        </pinion.test.reporting>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-reporting</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- Quick loops while writing: the compiler's own warnings only. -->
     <profile>

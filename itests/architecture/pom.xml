@@ -34,5 +34,38 @@
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Writes the reports that the test summary is tested with. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-reporting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only for the order of the build: the tests read the jars of all bundles and programs. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>pinion-features</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>pinion-programs</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>

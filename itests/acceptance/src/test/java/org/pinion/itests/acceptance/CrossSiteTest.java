@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +135,7 @@ class CrossSiteTest {
     }
 
     @Test
+    @Tag("kubo")
     void theProxyAcceptsWhatKuboAllows() throws Exception {
         Optional<Path> program = ForeignProcess.find("KUBO_BIN", "ipfs");
         assumeTrue(program.isPresent(), "needs Kubo: KUBO_BIN names it");

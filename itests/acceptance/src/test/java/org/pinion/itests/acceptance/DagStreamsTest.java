@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,7 @@ class DagStreamsTest {
     }
 
     @Test
+    @Tag("kubo")
     void ipfsGetOfAFolderWithAMissingFileFails() {
         Optional<Path> kubo = ForeignProcess.find("KUBO_BIN", "ipfs");
         assumeTrue(kubo.isPresent(), "needs Kubo: KUBO_BIN names it");

@@ -14,9 +14,11 @@
 package org.pinion.itests.acceptance;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Links;
 import org.pinion.itests.testkit.Program;
@@ -25,31 +27,34 @@ import org.pinion.itests.testkit.TestPeer;
 /** Whatever happens to three peers under raft for minutes, what their clients saw of each pin has one order of changes. */
 class RaftHistoryTest {
     private static final int ENOUGH_STEPS = 1000;
+    private static final boolean LONG = Boolean.getBoolean("pinion.long");
 
     @TempDir
     Path folder;
 
-    /** With {@code -Dpinion.seed=N} the same faults come in the same order again. */
+    /**
+     * The short form has each of the five faults once; the long form goes on with random ones. With {@code -Dpinion.seed=N} the same
+     * faults come in the same order again.
+     */
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes minutes: ./pinion test --long")
+    @Extended
     void clientsSeeOneOrderOfChangesWhateverHappens() throws Exception {
         long seed = Long.getLong("pinion.seed", System.nanoTime());
         System.out.println("raft histories, -Dpinion.seed=" + seed);
         Random random = new Random(seed);
-        long end = System.nanoTime() + Long.getLong("pinion.history.seconds", 300) * 1_000_000_000L;
+        long end = System.nanoTime() + Long.getLong("pinion.history.seconds", LONG ? 300 : 0) * 1_000_000_000L;
+        List<Integer> firstFaults = new ArrayList<>(List.of(0, 1, 2, 3, 4));
+        Collections.shuffle(firstFaults, random);
         try (Links links = new Links();
                 RaftPeers peers = RaftPeers.of(3, folder, RaftPeers::impatient)
                         .behind(links)
                         .start()) {
             RaftClients clients = new RaftClients(peers, seed);
-            while (System.nanoTime() < end) {
+            for (int round = 0; round < firstFaults.size() || System.nanoTime() < end; round++) {
                 TestPeer any = peers.all().get(random.nextInt(peers.all().size()));
                 TestPeer victim = random.nextBoolean() ? any : peers.leader(any);
                 int millis = random.nextInt(4000);
-                switch (random.nextInt(5)) {
+                switch (round < firstFaults.size() ? firstFaults.get(round) : random.nextInt(5)) {
                     case 0 -> {
                         victim.kill();
                         Thread.sleep(millis);

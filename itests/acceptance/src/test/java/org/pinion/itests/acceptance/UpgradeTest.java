@@ -36,10 +36,6 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Three peers are replaced by a newer version, one after the other, while clients go on pinning. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes two minutes; ./pinion test --long has it")
 class UpgradeTest {
     /** The unpacked distribution of an earlier version, or of another build. */
     private static final String EARLIER = "PINION_EARLIER";
@@ -56,11 +52,16 @@ class UpgradeTest {
     private final AtomicBoolean done = new AtomicBoolean();
 
     @Test
+    @EnabledIfSystemProperty(
+            named = "pinion.long",
+            matches = "true",
+            disabledReason = "takes a minute: ./pinion test --long")
     void fromThisVersionToItself() throws Exception {
         upgradeFrom(Program.distribution());
     }
 
     @Test
+    @Extended
     void fromAnEarlierVersion() throws Exception {
         String earlier = System.getenv(EARLIER);
         assumeTrue(earlier != null, EARLIER + " names no earlier distribution");

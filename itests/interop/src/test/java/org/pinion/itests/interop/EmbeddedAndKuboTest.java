@@ -66,10 +66,9 @@ class EmbeddedAndKuboTest {
     }
 
     @Test
-    void otherPeersUseTheNodeThroughItsApi() throws IOException {
+    void ourPeersUseTheNodeThroughItsApi() throws IOException {
         int port = TestPeer.freePort();
-        try (KuboNode kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo")).awaitReady();
-                TestPeer node = new TestPeer("node", folder.resolve("node"));
+        try (TestPeer node = new TestPeer("node", folder.resolve("node"));
                 TestPeer ours = new TestPeer("ours", folder.resolve("ours"))) {
             node.init("", json -> rpc(json, port)).start();
             ours.init("", json -> {
@@ -82,6 +81,19 @@ class EmbeddedAndKuboTest {
             Files.write(file, "through the API".repeat(50_000).getBytes(StandardCharsets.UTF_8));
             String cid = ours.ctl("add", "-Q", file.toString()).expectSuccess().strip();
             assertThat(ours.ctl("status", cid).expectSuccess()).contains("PINNED");
+        }
+    }
+
+    @Test
+    void peersOfTheReferenceUseTheNodeThroughItsApi() throws IOException {
+        Binaries.referenceService();
+        int port = TestPeer.freePort();
+        try (KuboNode kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo")).awaitReady();
+                TestPeer node = new TestPeer("node", folder.resolve("node"))) {
+            node.init("", json -> rpc(json, port)).start();
+            Path file = Files.writeString(folder.resolve("file"), "through the API".repeat(50_000));
+            String cid = node.ctl("add", "-Q", file.toString()).expectSuccess().strip();
+
             try (ReferencePeer reference = new ReferencePeer(
                     folder.resolve("reference"),
                     "",

@@ -62,21 +62,29 @@ class ProxyComparisonTest {
                     headers.putArray("X-Custom-Header").add("42");
                 })
                 .awaitReady();
-        reference = new ReferencePeer(folder.resolve("reference"), SECRET, kubo, json -> proxy(json, REFERENCE_PORT));
         ours = new TestPeer("ours", folder.resolve("ours")).init(SECRET, json -> {
             ((ObjectNode) json.get("ipfs_connector")).removeAll();
             ((ObjectNode) json.get("ipfs_connector")).putObject("ipfshttp").put("node_multiaddress", kubo.apiAddress());
             proxy(json, OUR_PORT);
         });
-        reference.start();
         ours.start();
+        upload(OUR_PORT, "add", "hello");
+    }
+
+    /** Starts the reference for the first test that compares with it, so that the others need only Kubo. */
+    private static void startReference() throws IOException {
+        if (reference != null) {
+            return;
+        }
+        Binaries.referenceService();
+        reference = new ReferencePeer(folder.resolve("reference"), SECRET, kubo, json -> proxy(json, REFERENCE_PORT));
+        reference.start();
         Await.until(
                 "the reference's proxy answers",
                 Duration.ofSeconds(60),
                 () -> Rest.send("POST", REFERENCE_PORT, "/api/v0/repo/stat").status() == 200 ? "" : "no answer",
                 reference::log);
         upload(REFERENCE_PORT, "add", "hello");
-        upload(OUR_PORT, "add", "hello");
     }
 
     private static void proxy(ObjectNode json, int port) {
@@ -185,6 +193,7 @@ class ProxyComparisonTest {
     }
 
     private static void same(String head, String body) throws IOException {
+        startReference();
         assertThat(Answer.of(OUR_PORT, head, body)).isEqualTo(Answer.of(REFERENCE_PORT, head, body));
     }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("kubo")
     @EnabledIfEnvironmentVariable(named = "KUBO_BIN", matches = ".+")
     void kuboOnAFullDiskIsFullUntilItCollectsItsGarbage() throws Exception {
         Path program = ForeignProcess.find("KUBO_BIN", "ipfs").orElseThrow();

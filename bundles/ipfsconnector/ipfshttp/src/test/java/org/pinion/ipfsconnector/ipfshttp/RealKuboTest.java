@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.pinion.spi.ipfsconnector.RpcEndpoint;
 
 /** What the other tests have {@link RecordedKubo} answer is what Kubo answers. */
 @EnabledIfEnvironmentVariable(named = "KUBO_BIN", matches = ".+")
+@Tag("kubo")
 class RealKuboTest {
     private static final String MISSING = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
 

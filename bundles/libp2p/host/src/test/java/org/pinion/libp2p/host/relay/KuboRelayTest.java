@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -48,6 +49,7 @@ import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.host.TestHosts;
 
 /** A relay and a dialer that others wrote: needs Kubo, as KUBO_BIN or the command ipfs. */
+@Tag("kubo")
 class KuboRelayTest {
     private static final String ECHO = "/test/echo/1.0.0";
     private static final ObjectMapper JSON = new ObjectMapper();

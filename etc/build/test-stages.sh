@@ -1,0 +1,44 @@
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+
+# shellcheck shell=bash
+# Sourced by ./pinion and .ci/run, with $root and pipefail set: runs Maven in stages and sums up their tests.
+# shellcheck disable=SC2154
+reports=$root/target/test-reports
+
+# Reports of an earlier run must not count.
+forget_stages() {
+    rm -rf "$reports"
+}
+
+# run_stage NAME COMMAND...: COMMAND ends in a call of Maven, whose exit status is recorded and returned.
+run_stage() {
+    local name=$1 status=0 start=$SECONDS
+    shift
+    mkdir -p "$reports"
+    (cd "$root" && "$@" -Dpinion.reports="$reports/$name") 2>&1 | tee "$reports/$name.log" || status=$?
+    echo "$status" >"$reports/$name.exit"
+    echo "stage $name took $((SECONDS - start)) s"
+    return "$status"
+}
+
+# fail_stage NAME REASON: records a stage that cannot run.
+fail_stage() {
+    mkdir -p "$reports"
+    : >"$reports/$1.log"
+    echo "did not run: $2" >"$reports/$1.exit"
+}
+
+# summarize_stages [FILE]: fails unless all stages were green; with FILE also for a skip that FILE does not allow.
+summarize_stages() {
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 "$root/etc/build/TestSummary.java" "$reports" "$@"
+}

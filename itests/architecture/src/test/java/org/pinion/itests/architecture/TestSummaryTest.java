@@ -1,0 +1,253 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.EngineFilter;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.pinion.itests.testkit.Program;
+
+/** Runs etc/build/TestSummary.java on the reports that JUnit writes for the sample classes below. */
+class TestSummaryTest {
+    private static final String IS_SAMPLE = "org.pinion.itests.architecture.TestSummaryTest#isSample";
+
+    @TempDir
+    static Path compiled;
+
+    @TempDir
+    Path reports;
+
+    @BeforeAll
+    static void compile() {
+        String source = Bundles.ROOT.resolve("etc/build/TestSummary.java").toString();
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-Xlint:all,-path",
+                                "-Werror",
+                                "-proc:none",
+                                "-d",
+                                compiled.toString(),
+                                source))
+                .isZero();
+    }
+
+    @Test
+    void skipsAreCountedWithTheirReasonsWholeClassesIncluded() throws IOException {
+        stage("0", "", Passes.class, Skips.class, AbortedAsAWhole.class);
+
+        assertThat(summary().expectSuccess())
+                .contains("skipped 1: takes minutes (", "skipped 2: no Kubo; set KUBO_BIN (", "AbortedAsAWhole")
+                .endsWith("GREEN: 1 passed, 0 failed, 0 flaky, 3 skipped (whole classes among them: 1)\n");
+    }
+
+    @Test
+    void aSkipThatIsNotOnTheListFailsTheRun() throws IOException {
+        stage("0", "", Passes.class, Skips.class, AbortedAsAWhole.class);
+        Path list = reports.resolve("allowed.txt");
+
+        Files.writeString(list, "# no Kubo\n\nminutes\n");
+        assertThat(red(list.toString()))
+                .contains("not on the list of allowed ones: no Kubo")
+                .doesNotContain("allowed ones: takes minutes");
+        Files.writeString(list, "minutes\nKUBO_BIN\n");
+        summary(list.toString()).expectSuccess();
+    }
+
+    @Test
+    void aTestThatPassesItsRerunIsFlakyAndCountsOnce() throws IOException {
+        FailsOnce.runs = 0;
+        stage("0", "", FailsOnce.class);
+        stage("0", "", FailsOnce.class);
+
+        assertThat(summary().expectSuccess())
+                .containsPattern("FLAKY .*FailsOnce > racy\\(\\): .*first run")
+                .endsWith("GREEN: 0 passed, 0 failed, 1 flaky, 0 skipped\n");
+    }
+
+    @Test
+    void aFailedTestOrSetUpFailsTheRunEvenIfMavenIgnoredIt() throws IOException {
+        stage("0", "", Passes.class, Fails.class, FailsToSetUp.class);
+        stage("0", "", Fails.class);
+
+        assertThat(red()).contains("wrong", "no port").endsWith("RED: 1 passed, 2 failed, 0 flaky, 0 skipped\n");
+    }
+
+    @Test
+    void modulesThatDidNotRunAreNotGreen() throws IOException {
+        stage("1", """
+                [INFO] Pinion :: spi ...................................... SUCCESS [ 13.450 s]
+                [INFO] Pinion :: cli :: launcher .......................... FAILURE [  0.364 s]
+                [INFO] Pinion :: cli :: service ........................... SKIPPED
+                [INFO] BUILD FAILURE
+                """, Passes.class);
+
+        assertThat(red().lines().filter(line -> line.contains("PROBLEM")).map(String::strip))
+                .containsExactly(
+                        "PROBLEM stage unit: Maven exited with 1",
+                        "PROBLEM module failed: Pinion :: cli :: launcher",
+                        "PROBLEM modules that did not run: Pinion :: cli :: service");
+    }
+
+    @Test
+    void whatMavenSawAndTheReportsLackIsNotGreen() throws IOException {
+        stage("0", """
+                [INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 0.2 s -- in org.pinion.LostTest
+                [ERROR] Tests run: 9, Failures: 1, Errors: 0, Skipped: 0
+                """, Passes.class);
+
+        assertThat(red()).contains("org.pinion.LostTest ran but left no report", "Maven saw failures");
+    }
+
+    @Test
+    void aTestThatNeverFinishedHasFailed() throws IOException {
+        stage("0", "", Passes.class);
+        try (Stream<Path> files = Files.walk(reports)) {
+            Path report = files.filter(file -> file.toString().endsWith(".xml"))
+                    .findFirst()
+                    .orElseThrow();
+            String xml = Files.readString(report);
+            Files.writeString(report, xml.substring(0, xml.indexOf("<e:finished")));
+        }
+
+        assertThat(red()).contains("is incomplete", "FAILED", "RED: 0 passed");
+    }
+
+    @Test
+    void aRunWithoutTestsIsNotGreen() throws IOException {
+        assertThat(red()).contains("no stage ran");
+        stage("0", "");
+        assertThat(red()).contains("stage unit found no tests");
+        Files.delete(reports.resolve("unit.exit"));
+        assertThat(red()).contains("stage unit: it was interrupted");
+    }
+
+    /** Leaves what etc/build/test-stages.sh leaves of a stage that ran these classes. */
+    private void stage(String exit, String log, Class<?>... samples) throws IOException {
+        LauncherFactory.create()
+                .execute(LauncherDiscoveryRequestBuilder.request()
+                        .selectors(Stream.of(samples)
+                                .map(DiscoverySelectors::selectClass)
+                                .toList())
+                        .configurationParameter("pinion.sample", "true")
+                        .filters(EngineFilter.includeEngines("junit-jupiter"))
+                        .configurationParameter("junit.platform.reporting.open.xml.enabled", "true")
+                        .configurationParameter(
+                                "junit.platform.reporting.output.dir", reports + "/unit/module/{uniqueNumber}")
+                        .build());
+        Files.writeString(reports.resolve("unit.log"), log);
+        Files.writeString(reports.resolve("unit.exit"), exit + "\n");
+    }
+
+    private String red(String... arguments) {
+        Program.Result result = summary(arguments);
+        assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
+        assertThat(result.out()).as(result.err()).contains("RED: ");
+        return result.out();
+    }
+
+    private Program.Result summary(String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command =
+                new ArrayList<>(List.of(java, "-cp", compiled.toString(), "TestSummary", reports.toString()));
+        command.addAll(List.of(arguments));
+        return Program.run(Map.of(), reports, InputStream.nullInputStream(), command);
+    }
+
+    /** Keeps the samples from running when a tool scans for all tests. */
+    static boolean isSample(ExtensionContext context) {
+        return context.getConfigurationParameter("pinion.sample").isPresent();
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class Passes {
+        @Test
+        @DisplayName("a name with <, & and \ud800")
+        void passes() {}
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class Skips {
+        @Test
+        @Disabled("takes minutes")
+        void disabled() {}
+
+        @Test
+        void aborted() {
+            abort("no Kubo;\nset KUBO_BIN");
+        }
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class AbortedAsAWhole {
+        @BeforeAll
+        static void findKubo() {
+            abort("no Kubo; set KUBO_BIN");
+        }
+
+        @Test
+        void neverRuns() {}
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class FailsOnce {
+        static int runs;
+
+        @Test
+        void racy() {
+            assertThat(runs++).as("the first run").isPositive();
+        }
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class Fails {
+        @Test
+        void fails() {
+            throw new AssertionError("wrong bytes: \0 \u001b \uffff \ud800 ]]>");
+        }
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class FailsToSetUp {
+        @BeforeAll
+        static void start() {
+            throw new IllegalStateException("no port");
+        }
+
+        @Test
+        void neverRuns() {}
+    }
+}
