@@ -43,9 +43,12 @@ class PublishedJarsTest {
 
     /** As Maven downloaded it: by itself, or, for Karaf's base, inside Karaf's framework archive. */
     private static byte[] published(Path jar) throws IOException {
-        if (jar.startsWith(BuiltDistribution.SYSTEM)) {
-            Path downloaded = REPOSITORY.resolve(BuiltDistribution.SYSTEM.relativize(jar));
-            if (Files.exists(downloaded)) {
+        // The path of a jar in system/ is its path in a Maven repository; some of lib/ are there as well.
+        for (Path same : BuiltDistribution.thirdPartyJars()) {
+            Path downloaded = REPOSITORY.resolve(BuiltDistribution.SYSTEM.relativize(same));
+            if (same.startsWith(BuiltDistribution.SYSTEM)
+                    && same.endsWith(jar.getFileName())
+                    && Files.exists(downloaded)) {
                 return Files.readAllBytes(downloaded);
             }
         }
