@@ -128,6 +128,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.1</junit.version>
     <karaf.version>4.4.10</karaf.version>
+    <mimedb.version>1.54.0</mimedb.version>
     <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.12.15</nullaway.version>
