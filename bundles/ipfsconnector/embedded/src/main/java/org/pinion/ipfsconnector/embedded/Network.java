@@ -14,23 +14,18 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.io.IOException;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipfsconnector.embedded.NodeRows.Entry;
 import org.pinion.ipfsconnector.embedded.routing.ContentRouting;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
-import org.pinion.ipfsconnector.embedded.routing.TrustlessGateway;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -39,7 +34,6 @@ import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.libp2p.api.BlockExchanges;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.ConnectionLimits;
-import org.pinion.libp2p.api.ExchangeBlockstore;
 import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.ExchangeStats;
 import org.pinion.libp2p.api.Host;
@@ -48,7 +42,6 @@ import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.HostSettings;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.PublicNetwork;
-import org.pinion.libp2p.api.Reachability;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.libp2p.api.SecureChannel;
@@ -63,7 +56,6 @@ import org.pinion.spi.health.Reach;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
 import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
-import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,7 +94,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
             Supplier<@Nullable Blockstore> blocks) {
         this.host = host;
         this.exchange = exchange;
-        privateMachines = new PrivateMachines(this::isPublic);
+        privateMachines = new PrivateMachines(() -> PrivateMachines.isPublic(host));
         lane = parts.executors().lane("ipfsconnector.embedded.finder", 4096);
         if (choice.type() != RoutingChoice.Type.NONE) {
             host.dialOnly(privateMachines);
@@ -111,8 +103,11 @@ final class Network implements PinWalk.Search, AutoCloseable {
         routing = ContentRouting.open(host, choice, peersFile, parts.routings(), parts.executors());
         locator = new PeerLocator(host, routing, lane, parts.executors()::nanoTime);
         named = new NamedPeers(host, exchange, locator, privateMachines);
-        finder = new Finder(routing.providerSources(), new ProviderConnector(), lane);
         gateways = choice.gateways() ? new Gateways(blocks, parts.executors(), lane) : null;
+        finder = new Finder(
+                routing.providerSources(),
+                new ProviderConnector(host, exchange, locator, gateways, privateMachines),
+                lane);
     }
 
     /**
@@ -124,23 +119,6 @@ final class Network implements PinWalk.Search, AutoCloseable {
      * @param executors threads and time
      */
     record Parts(HostFactory hosts, BlockExchanges exchanges, Routings routings, Executors executors) {}
-
-    /** True if others reached us at a public address, or a machine's own one is public. */
-    private boolean isPublic() {
-        return host.reachability() == Reachability.PUBLIC
-                || host.addresses().stream()
-                        .anyMatch(address ->
-                                address.has("ip4") && PublicNetwork.contains(address) && isOfMachine(address));
-    }
-
-    /** False for an address that only a router has. */
-    private static boolean isOfMachine(Multiaddr address) {
-        try {
-            return NetworkInterface.getByInetAddress(PublicNetwork.ip(address).orElseThrow()) != null;
-        } catch (SocketException e) {
-            return true;
-        }
-    }
 
     /** Whether others can reach the node, and where. */
     Reach reach() {
@@ -190,7 +168,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
                     e);
         }
         try {
-            BlockExchange exchange = parts.exchanges().open(host, new Shared(blocks), ExchangeSettings.DEFAULT);
+            BlockExchange exchange = parts.exchanges().open(host, new ServedBlocks(blocks), ExchangeSettings.DEFAULT);
             LOG.info("IPFS node {} listens on {}", host.id(), host.listenAddresses());
             host.mapPorts(settings.portMapping() && settings.routing().type() != RoutingChoice.Type.NONE);
             return new Network(host, exchange, keyFile.resolveSibling("peers"), settings.routing(), parts, blocks);
@@ -200,71 +178,12 @@ final class Network implements PinWalk.Search, AutoCloseable {
         }
     }
 
-    /** What others may ask for: everything that is here. */
-    private record Shared(Supplier<@Nullable Blockstore> blocks) implements ExchangeBlockstore {
-        @Override
-        public Optional<byte[]> get(Cid cid) {
-            Blockstore store = blocks.get();
-            return store == null ? Optional.empty() : Optional.ofNullable(store.get(cid));
-        }
-
-        @Override
-        public OptionalLong size(Cid cid) {
-            Blockstore store = blocks.get();
-            Entry entry = store == null ? null : store.entry(cid.multihash());
-            return entry == null ? OptionalLong.empty() : OptionalLong.of(entry.bytes());
-        }
-    }
-
     BlockExchange exchange() {
         return exchange;
     }
 
     ContentRouting routing() {
         return routing;
-    }
-
-    /** Reaches providers: over HTTP if they are gateways, else by connecting to them. */
-    private final class ProviderConnector implements ProviderSearch.Connector {
-        @Override
-        public CompletableFuture<Void> reach(Provider provider, Cid wanted) {
-            Optional<TrustlessGateway> gateway = gateways == null
-                    ? Optional.empty()
-                    : TrustlessGateway.of(provider.id(), provider.addresses(), privateMachines);
-            List<Multiaddr> others = libp2pAddresses(provider);
-            if (gateways == null || gateway.isEmpty()) {
-                return locator.dial(provider.id(), others);
-            }
-            return gateways.tryOut(provider.id(), gateway.get(), wanted)
-                    .exceptionallyCompose(failure -> others.isEmpty()
-                            ? CompletableFuture.failedFuture(failure)
-                            : locator.dial(provider.id(), others));
-        }
-
-        private static List<Multiaddr> libp2pAddresses(Provider provider) {
-            return provider.addresses().stream()
-                    .filter(address -> TrustlessGateway.url(address).isEmpty())
-                    .toList();
-        }
-
-        @Override
-        public CompletableFuture<Boolean> relocate(Provider provider, BooleanSupplier needed) {
-            // a record without addresses is normal, so its provider is more likely alive than one that refused
-            boolean isBare = provider.addresses().isEmpty();
-            return isBare || !libp2pAddresses(provider).isEmpty()
-                    ? locator.relocate(provider.id(), isBare, needed)
-                    : CompletableFuture.completedFuture(false);
-        }
-
-        @Override
-        public boolean hasFailed(PeerId peer) {
-            return host.lastFailure(peer).isPresent();
-        }
-
-        @Override
-        public Registration prefer(PeerId peer) {
-            return exchange.prefer(peer);
-        }
     }
 
     @Override

@@ -14,6 +14,8 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,7 +23,9 @@ import java.util.function.BooleanSupplier;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.DialGate;
+import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.PublicNetwork;
+import org.pinion.libp2p.api.Reachability;
 
 /**
  * Keeps strangers from sending this node to machines of private networks. Those that the operator or the cluster named are
@@ -64,5 +68,22 @@ final class PrivateMachines implements DialGate {
         // addresses in numbers were sorted out where they were heard: what is left comes from the same private network
         boolean isNumber = PublicNetwork.ip(address).isPresent();
         return isNumber && (isNamed(peer) || !isPublic.getAsBoolean());
+    }
+
+    /** True if others reached us at a public address, or a machine's own one is public. */
+    static boolean isPublic(Host host) {
+        return host.reachability() == Reachability.PUBLIC
+                || host.addresses().stream()
+                        .anyMatch(address ->
+                                address.has("ip4") && PublicNetwork.contains(address) && isOfMachine(address));
+    }
+
+    /** False for an address that only a router has. */
+    private static boolean isOfMachine(Multiaddr address) {
+        try {
+            return NetworkInterface.getByInetAddress(PublicNetwork.ip(address).orElseThrow()) != null;
+        } catch (SocketException e) {
+            return true;
+        }
     }
 }

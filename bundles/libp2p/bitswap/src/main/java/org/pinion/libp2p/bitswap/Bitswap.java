@@ -184,7 +184,7 @@ final class Bitswap implements BlockExchange {
         });
         wanted.add(hash);
         if (!lane.executeAlways(() -> want(cid, timeout, likely, result))) {
-            result.completeExceptionally(closedError(cid.toString()));
+            result.completeExceptionally(NetworkErrors.closed(cid.toString()));
         }
         return result;
     }
@@ -234,16 +234,12 @@ final class Bitswap implements BlockExchange {
         return counters.stats(wanted.size(), partners.count());
     }
 
-    private static NetworkException closedError(String what) {
-        return new NetworkException(Reason.CLOSED, "the exchange is closed, " + what + " is not fetched");
-    }
-
     // ---- wants, inside the lane ----
 
     private void want(Cid cid, Duration timeout, @Nullable PeerId likely, CompletableFuture<byte[]> result) {
         Multihash hash = cid.multihash();
         if (closed.get()) {
-            result.completeExceptionally(closedError(cid.toString()));
+            result.completeExceptionally(NetworkErrors.closed(cid.toString()));
             return;
         }
         if (result.isDone()) {
@@ -392,7 +388,8 @@ final class Bitswap implements BlockExchange {
         lane.executeAlways(() -> {
             partners.close();
             for (Multihash hash : waiters.hashes()) {
-                waiters.take(hash).forEach(result -> result.completeExceptionally(closedError("block " + hash)));
+                waiters.take(hash)
+                        .forEach(result -> result.completeExceptionally(NetworkErrors.closed("block " + hash)));
             }
             wanted.clear();
         });

@@ -32,4 +32,9 @@ final class NetworkErrors {
     static boolean isReset(Throwable error) {
         return cause(error) instanceof NetworkException known && known.reason() == NetworkException.Reason.RESET;
     }
+
+    static NetworkException closed(String what) {
+        return new NetworkException(
+                NetworkException.Reason.CLOSED, "the exchange is closed, " + what + " is not fetched");
+    }
 }

@@ -39,8 +39,6 @@ import org.pinion.ipld.multiformats.PeerId;
 final class WantTable {
     static final Duration STALLED = Duration.ofSeconds(10);
     static final Duration REPEAT = Duration.ofSeconds(30);
-    /** How long a silent peer that was only guessed to have a block keeps the others from being asked. */
-    static final Duration GUESS_TIMEOUT = Duration.ofSeconds(2);
     /** Wrong guesses after which a want is broadcast; each costs a round trip. */
     private static final int MAX_GUESSES = 2;
     /** Wants that are looked at for one that fits the room that came free. */
@@ -131,8 +129,8 @@ final class WantTable {
         peer.promising();
         if (want.from == peer) {
             want.promised = true;
-        } else if (peer.hasRoom() && (want.from == null || isOverdueGuess(want, now))) {
-            askHolder(want, peer, now);
+        } else if (peer.hasRoom() && (want.from == null || want.isOverdueGuess(now))) {
+            want.askHolder(peer, now);
         } else if (!want.holders.contains(peer)) {
             want.holders.add(peer);
             enqueue(want);
@@ -229,12 +227,12 @@ final class WantTable {
         WantPeer likely = want.likely == null ? null : peers.get(want.likely);
         want.likely = null;
         if (likely != null && likely.hasRoom() && !want.asked.contains(likely)) {
-            askForBlock(want, likely, now);
+            want.askForBlock(likely, now);
             return;
         }
-        WantPeer holder = holder(want);
+        WantPeer holder = want.takeHolder();
         if (holder != null) {
-            askHolder(want, holder, now);
+            want.askHolder(holder, now);
             return;
         }
         if (want.missing.size() >= MAX_GUESSES && want.holders.isEmpty()) {
@@ -252,7 +250,7 @@ final class WantTable {
             }
         }
         if (best != null) {
-            askForBlock(want, best, now);
+            want.askForBlock(best, now);
             explore(want);
         } else if (goodButFull || !want.holders.isEmpty()) {
             enqueue(want);
@@ -272,43 +270,6 @@ final class WantTable {
                 return;
             }
         }
-    }
-
-    private static @Nullable WantPeer holder(Wanted want) {
-        for (WantPeer peer : want.holders) {
-            if (peer.hasRoom()) {
-                want.holders.remove(peer);
-                return peer;
-            }
-        }
-        return null;
-    }
-
-    private static void askForBlock(Wanted want, WantPeer peer, long now) {
-        want.from = peer;
-        want.promised = false;
-        want.asked.add(peer);
-        want.holders.remove(peer);
-        want.askedAt = now;
-        peer.ask(want, true);
-    }
-
-    /** Asks a peer that said it has the block. A peer that was asked before keeps the want. */
-    private static void askHolder(Wanted want, WantPeer peer, long now) {
-        if (want.from != null) {
-            want.from.park(want.hash);
-        }
-        askForBlock(want, peer, now);
-        want.promised = true;
-    }
-
-    private static boolean isOverdueGuess(Wanted want, long now) {
-        return !want.promised && isSilent(want, GUESS_TIMEOUT, now);
-    }
-
-    private static boolean isSilent(Wanted want, Duration time, long now) {
-        WantPeer from = want.from;
-        return from != null && Math.min(now - want.askedAt, now - from.heardAt()) > time.toNanos();
     }
 
     private void enqueue(Wanted want) {
@@ -345,12 +306,12 @@ final class WantTable {
     void tick(long now) {
         List<Wanted> stalled = new ArrayList<>();
         for (Wanted want : wants.values()) {
-            if (isSilent(want, STALLED, now)) {
+            if (want.isSilent(STALLED, now)) {
                 stalled.add(want);
             } else if (!want.queued && now - want.askedAt > REPEAT.toNanos()) {
                 want.askedAt = now;
                 broadcast.repeat(want);
-            } else if (!want.queued && (want.from == null || isOverdueGuess(want, now))) {
+            } else if (!want.queued && (want.from == null || want.isOverdueGuess(now))) {
                 widen(want, now);
             }
         }
@@ -374,9 +335,9 @@ final class WantTable {
 
     /** Turns to further peers for a want that nobody is delivering. */
     private void widen(Wanted want, long now) {
-        WantPeer holder = holder(want);
+        WantPeer holder = want.takeHolder();
         if (holder != null) {
-            askHolder(want, holder, now);
+            want.askHolder(holder, now);
             return;
         }
         // Peers that lack a block do not answer a broadcast. Parking lets newer wants take the room in their want

@@ -13,6 +13,7 @@
  */
 package org.pinion.libp2p.bitswap;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -24,6 +25,9 @@ import org.pinion.ipld.multiformats.PeerId;
 
 /** A block that we want, and who was asked for it. One thread. */
 final class Wanted {
+    /** How long a silent peer that was only guessed to have a block keeps the others from being asked. */
+    private static final Duration GUESS_TIMEOUT = Duration.ofSeconds(2);
+
     final Cid cid;
     final Multihash hash;
     final int priority;
@@ -59,5 +63,45 @@ final class Wanted {
         this.priority = priority;
         this.likely = likely;
         this.askedAt = now;
+    }
+
+    /** Removes and returns a holder that has room for a request, if there is one. */
+    @Nullable
+    WantPeer takeHolder() {
+        for (WantPeer peer : holders) {
+            if (peer.hasRoom()) {
+                holders.remove(peer);
+                return peer;
+            }
+        }
+        return null;
+    }
+
+    /** Asks a peer for the block on a guess. */
+    void askForBlock(WantPeer peer, long now) {
+        from = peer;
+        promised = false;
+        asked.add(peer);
+        holders.remove(peer);
+        askedAt = now;
+        peer.ask(this, true);
+    }
+
+    /** Asks a peer that said it has the block. A peer that was asked before keeps the want. */
+    void askHolder(WantPeer peer, long now) {
+        if (from != null) {
+            from.park(hash);
+        }
+        askForBlock(peer, now);
+        promised = true;
+    }
+
+    boolean isOverdueGuess(long now) {
+        return !promised && isSilent(GUESS_TIMEOUT, now);
+    }
+
+    /** Whether the peer that is to deliver has sent nothing at all for that time. */
+    boolean isSilent(Duration time, long now) {
+        return from != null && Math.min(now - askedAt, now - from.heardAt()) > time.toNanos();
     }
 }
