@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -184,7 +184,7 @@ class CodecComparisonTest {
         assertThat(everyCodec(rpcPort, "same")).isEqualTo(roots);
         for (String root : roots.values()) {
             assertSame(
-                    "refs?recursive=true&edges=true&arg=" + root,
+                    "refs?recursive=true&format=%3Csrc%3E-%3Cdst%3E&arg=" + root,
                     "dag/stat?progress=false&arg=" + root,
                     "dag/export?arg=" + root);
             // Kubo shows absent fields of dag-pb as null, which the specification forbids.
@@ -232,9 +232,8 @@ class CodecComparisonTest {
     @Test
     void theEmbeddedNodePinsEveryCodecFromKubo() throws IOException, InterruptedException {
         Map<String, String> roots = everyCodec(kubo.apiPort(), "pins");
-        String address = JSON.readTree(rpc(kubo.apiPort(), "id", ""))
-                .at("/Addresses/0")
-                .asText();
+        String address =
+                JSON.readTree(rpc(kubo.apiPort(), "id", "")).at("/Addresses/0").asText();
         rpc(rpcPort, "swarm/connect?arg=" + address, "");
         for (String root : roots.values()) {
             assertThat(embedded.post("/pins/" + root).status()).isEqualTo(200);
@@ -276,25 +275,20 @@ class CodecComparisonTest {
         String absent = Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {42})).toString();
         String root = put(rpcPort, "dag-cbor", "[" + link(absent) + "]");
         List<String> export = List.of(
-                Binaries.kubo().toString(),
-                "--api=/ip4/127.0.0.1/tcp/" + rpcPort,
-                "--offline",
-                "dag",
-                "export",
-                root);
+                Binaries.kubo().toString(), "--api=/ip4/127.0.0.1/tcp/" + rpcPort, "--offline", "dag", "export", root);
         Map<String, String> environment =
                 Map.of("IPFS_PATH", folder.resolve("kubo/repo").toString(), "IPFS_TELEMETRY", "off");
         assertThatThrownBy(() -> ForeignProcess.run(folder, environment, export))
                 .hasMessageContaining("could not find " + absent);
 
         Path file = folder.resolve("truncated.car");
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), rpcPort)) {
-            // HTTP/1.0 has no trailers, so the archive itself has to show the failure.
-            String request = "POST /api/v0/dag/export?offline=true&arg=" + root + " HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n";
-            socket.setSoTimeout(30_000);
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            Files.writeString(file, response.split("\r\n\r\n", 2)[1], StandardCharsets.ISO_8859_1);
+        // This client drops trailers, as curl does, so the archive itself has to show the failure.
+        URI uri = URI.create("http://127.0.0.1:" + rpcPort + "/api/v0/dag/export?offline=true&arg=" + root);
+        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+        connection.setRequestMethod("POST");
+        connection.setReadTimeout(30_000);
+        try (InputStream car = connection.getInputStream()) {
+            Files.copy(car, file);
         }
         assertThatThrownBy(() -> kubo.ipfs("dag", "import", "--pin-roots=false", file.toString()))
                 .hasMessageContaining("unexpected EOF");

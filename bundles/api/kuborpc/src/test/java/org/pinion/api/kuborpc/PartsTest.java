@@ -21,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,41 @@ class PartsTest {
         assertThat(ContentPath.parse(root + "/a/0").end(cid -> cbor).rest()).containsExactly("a", "0");
         assertThatThrownBy(() -> ContentPath.parse(root + "/b").end(cid -> cbor))
                 .hasMessage("key not found: \"b\"");
+    }
+
+    @Test
+    void anIpldPathFollowsTheFieldsOfDagPbAndMayEndInsideIt() throws IOException {
+        byte[] node = DagPb.encode(new PbNode(List.of(new PbLink(raw(1), "a", 3)), null));
+        String root = "/ipld/" + Cid.v0(Multihash.sha256(node));
+        assertThat(ContentPath.resolve(root + "/Links/0/Hash", cid -> node)).isEqualTo(raw(1));
+        assertThat(ContentPath.parse(root + "/Links/0").end(cid -> node).rest()).containsExactly("Links", "0");
+        assertThatThrownBy(() -> ContentPath.resolve(root + "/a", cid -> node))
+                .hasMessageStartingWith("no link named \"a\"");
+    }
+
+    @Test
+    void aWalkTellsTheCidsOfOneBlockApart() throws IOException {
+        byte[] node = DagPb.encode(new PbNode(List.of(new PbLink(raw(1), "a", 3)), null));
+        Multihash hash = Multihash.sha256(node);
+        List<Cid> visited = new ArrayList<>();
+        DagWalk walk = new DagWalk(cid -> node, new Seen(), false);
+        List<Cid> roots = List.of(Cid.v1(Cid.RAW, hash), Cid.v0(hash), Cid.v1(Cid.DAG_PB, hash));
+        for (Cid root : roots) {
+            walk.run(root, (cid, data) -> visited.add(cid));
+        }
+        assertThat(visited).containsExactly(roots.get(0), roots.get(1), raw(1), roots.get(2));
+    }
+
+    @Test
+    void theLeastDepthOfABlockIsKeptWhileTheTableGrows() {
+        Seen seen = new Seen();
+        for (int i = 0; i < 5000; i++) {
+            assertThat(seen.add(raw(i)) && seen.isShallowest(raw(i), 3)).isTrue();
+        }
+        for (int i = 0; i < 5000; i++) {
+            assertThat(seen.isShallowest(raw(i), 3)).isFalse();
+            assertThat(seen.isShallowest(raw(i), 2)).isTrue();
+        }
     }
 
     @Test

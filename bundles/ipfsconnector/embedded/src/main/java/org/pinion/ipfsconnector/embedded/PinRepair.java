@@ -92,7 +92,8 @@ final class PinRepair {
             }
         });
         try {
-            if (scan.readingAll(true).scan(root).damaged().isEmpty()) {
+            PinScan.Result result = scan.readingAll(true).scan(root);
+            if (result.damaged().isEmpty() && result.codecFault() == null) {
                 blocks.sync();
                 health.repaired(root, epoch);
             }
