@@ -25,6 +25,12 @@ import org.pinion.itests.testkit.crowd.NodeSetup;
 /** The control of the crowd's scenarios: Kubo in our node's place. It tests the crowd, not the product. */
 @EnabledIfSystemProperty(named = "pinion.long", matches = "true")
 class KuboCrowdControlTest extends CrowdScenarios {
+    /** Kubo provides by regions of the key space, and gives a sixth of the records to fewer than ten of the closest. */
+    @Override
+    protected int requiredRecordHolders() {
+        return 1;
+    }
+
     @Override
     protected CrowdNode start(Path folder, NodeSetup setup) throws IOException {
         Assumptions.assumeTrue(CrowdNetwork.isPublic(), "needs a network namespace with: " + CrowdNetwork.SETUP);

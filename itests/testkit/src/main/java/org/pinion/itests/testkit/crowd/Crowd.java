@@ -126,14 +126,16 @@ public final class Crowd implements AutoCloseable {
         }
     }
 
-    /** Whether at least half of the living servers among the 20 closest to a block have a provider's record. */
+    /** How many of the 20 servers closest to a block hold a provider's record. A lookup asks all 20, so one is enough. */
+    public long recordHolders(Multihash block, PeerId provider) {
+        return closestServers(block.bytes()).stream()
+                .filter(server -> server.dht().hasProvider(block, provider))
+                .count();
+    }
+
+    /** Whether a lookup of a block would find a provider. */
     public boolean isFindable(Multihash block, PeerId provider) {
-        List<CrowdPeer> closest = closestServers(block.bytes());
-        return 2
-                        * closest.stream()
-                                .filter(server -> server.dht().hasProvider(block, provider))
-                                .count()
-                >= closest.size();
+        return recordHolders(block, provider) > 0;
     }
 
     /** Begins an outage of a node's uplink: every peer drops its connections until the result is closed. */

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -57,6 +58,11 @@ public abstract class CrowdScenarios {
 
     /** Starts the node under test. */
     protected abstract CrowdNode start(Path folder, NodeSetup setup) throws IOException;
+
+    /** How many of the 20 closest servers must hold each provider record, so that it outlives their churn. */
+    protected int requiredRecordHolders() {
+        return 10;
+    }
 
     @BeforeAll
     void startCrowd(@TempDir Path temporary) throws IOException {
@@ -284,8 +290,10 @@ public abstract class CrowdScenarios {
                 "the root and all leaves are findable",
                 DEADLINE.multipliedBy(2),
                 () -> {
-                    boolean root = crowd.isFindable(file.root().multihash(), node);
-                    long leaves = file.findableLeaves(crowd, node);
+                    Predicate<Multihash> provided =
+                            block -> crowd.recordHolders(block, node) >= requiredRecordHolders();
+                    boolean root = provided.test(file.root().multihash());
+                    long leaves = file.leaves().stream().filter(provided).count();
                     return root && leaves == LEAVES ? "" : leaves + " of " + LEAVES + " leaves; the root: " + root;
                 },
                 () -> provider.post("provide/stat").body() + provider.log());
