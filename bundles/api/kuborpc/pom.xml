@@ -29,6 +29,13 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <!-- the table of file extensions; bnd.bnd puts it into the bundle -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>mime-db</artifactId>
+      <version>${mimedb.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.server</artifactId>
@@ -62,6 +69,11 @@
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.bitswap</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.libp2p.kad</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

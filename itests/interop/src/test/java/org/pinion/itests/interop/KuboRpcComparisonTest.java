@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
@@ -48,6 +49,8 @@ class KuboRpcComparisonTest {
     private static TestPeer peer;
     private static int rpc;
     private static String tree;
+    private static String cbor;
+    private static String dated;
 
     @BeforeAll
     static void start() throws IOException {
@@ -64,8 +67,23 @@ class KuboRpcComparisonTest {
         Files.writeString(root.resolve("sub/x.txt"), "x\n");
         Files.createDirectories(root.resolve("empty"));
         Files.createSymbolicLink(root.resolve("link"), Path.of("a.txt"));
-        tree = kubo.ipfs("add", "-rQ", root.toString()).strip();
-        assertThat(ours("add", "-rQ", root.toString()).strip()).isEqualTo(tree);
+        tree = onBoth("add", "-rQ", root.toString());
+        dated = onBoth(
+                "add",
+                "-rQ",
+                "--mode=0640",
+                "--mtime=86400",
+                root.resolve("sub").toString());
+        Path value = Files.writeString(
+                folder.resolve("value.json"), "{\"b\":{\"/\":\"" + tree + "\"},\"a\":[{\"/\":\"" + HELLO + "\"}]}");
+        cbor = onBoth("dag", "put", value.toString());
+    }
+
+    /** Runs a command on both nodes and returns its output, which has to be the same. */
+    private static String onBoth(String... command) {
+        String output = kubo.ipfs(command);
+        assertThat(ours(command)).isEqualTo(output);
+        return output.strip();
     }
 
     @AfterAll
@@ -93,7 +111,24 @@ class KuboRpcComparisonTest {
         return Integer.parseInt(kubo.apiAddress().substring(kubo.apiAddress().lastIndexOf('/') + 1));
     }
 
+    static Stream<String> requestsOfNewerKubos() {
+        KuboVersion version = KuboVersion.of(kubo);
+        return Stream.of(
+                        version.since(41, "block/stat?arg=HELLO&cid-base=nope"),
+                        version.since(
+                                42,
+                                "dag/export?arg=TREE&local-only=true",
+                                "dag/export?arg=TREE&local-only=true&offline=false"),
+                        version.since(43, "cat?arg=ipfs://TREE/a.txt"))
+                .flatMap(cases -> cases);
+    }
+
+    static Stream<String> blockOptionsOfNewerKubos() {
+        return KuboVersion.of(kubo).since(41, "--cid-base=base16");
+    }
+
     @ParameterizedTest
+    @MethodSource("requestsOfNewerKubos")
     @ValueSource(
             strings = {
                 "cat?arg=TREE/a.txt",
@@ -132,13 +167,9 @@ class KuboRpcComparisonTest {
                 "pin/add?arg=TREE&arg=HELLO",
                 "pin/ls?arg=TREE&arg=HELLO",
                 "pin/add/TREE",
-                "cat?arg=ipfs://TREE/a.txt",
                 "ls?arg=TREE&cid-base=base36",
                 "refs?arg=TREE&cid-base=base32",
                 "resolve?arg=TREE/a.txt&cid-base=base36",
-                "block/stat?arg=HELLO&cid-base=nope",
-                "dag/export?arg=TREE&local-only=true",
-                "dag/export?arg=TREE&local-only=true&offline=false",
                 "ls?arg=TREE/big.bin",
                 "pin/add",
                 "pin/rm?arg=QmYNmQKp6SuaVrpgWRsPTgCQCnpxUYGq76YEKBXuj2N4H6",
@@ -155,12 +186,45 @@ class KuboRpcComparisonTest {
                 "config?arg=Nope",
                 "config?arg=Identity.PrivKey",
                 "bitswap/wantlist",
+                "pin/add?arg=QmYNmQKp6SuaVrpgWRsPTgCQCnpxUYGq76YEKBXuj2N4H6&offline=true",
+                "pin/add?arg=QmYNmQKp6SuaVrpgWRsPTgCQCnpxUYGq76YEKBXuj2N4H6&offline=true&recursive=false",
+                "pin/add?arg=TREE&offline=true",
+                "ls?arg=QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn",
+                "ls?arg=CBOR",
+                "ls?arg=CBOR&stream=true",
+                "cat?arg=TREE/link",
+                "cat?arg=TREE/link&offset=1&length=2",
+                "stats/bw?proto=/none",
+                "version?encoding=nope",
+                "version?enc=text&repo=true",
+                "cat?arg=bad&encoding=text",
+                "cat?arg=HELLO&encoding=text",
+                "ls?arg=TREE&encoding=text",
+                "ls?arg=TREE&encoding=text&stream=true",
+                "ls?arg=TREE&arg=TREE/sub&encoding=text&headers=true&size=false",
+                "ls?arg=DATED&encoding=text&headers=true&long=true",
+                "block/stat?arg=HELLO&encoding=text",
+                "dag/resolve?arg=TREE/a.txt&encoding=text",
+                "dag/stat?arg=TREE&arg=HELLO&progress=false&encoding=text",
+                "files/stat?arg=/ipfs/TREE&encoding=text",
+                "files/stat?arg=/ipfs/DATED/x.txt&encoding=text",
+                "pin/add?arg=TREE&encoding=text",
+                "pin/ls?arg=TREE&encoding=text",
+                "pin/ls?arg=TREE&encoding=text&stream=true&quiet=true",
+                "pin/update?arg=TREE&arg=TREE&encoding=text",
+                "refs?arg=TREE&recursive=true&encoding=text",
+                "resolve?arg=/ipfs/TREE/a.txt&encoding=text",
+                "repo/version?encoding=text",
+                "id?format=a%5Ctb&encoding=text",
+                "config?arg=Routing.Type&encoding=text",
                 "nope"
             })
     void answersAreKubos(String request) throws IOException, InterruptedException {
         String path = "/api/v0/"
                 + request.replace("TREE", tree)
                         .replace("HELLO", HELLO)
+                        .replace("CBOR", cbor)
+                        .replace("DATED", dated)
                         .replace("<", "%3C")
                         .replace(">", "%3E");
         Rest.Answer theirs = Rest.send("POST", kuboPort(), path);
@@ -207,15 +271,28 @@ class KuboRpcComparisonTest {
                 "--mhtype=blake2b-256 --mhlen=24",
                 "--mhtype=identity --mhlen=3",
                 "--mhtype=blake3 --mhlen=64",
-                "--format=v0",
-                "--cid-base=base16"
+                "--format=v0"
             })
+    @MethodSource("blockOptionsOfNewerKubos")
     void blocksGetTheSameAddressesWithTheOption(String options) {
         List<String> command = new ArrayList<>(List.of("block", "put"));
         command.addAll(List.of(options.split(" ")));
         command.add(folder.resolve("d/a.txt").toString());
         String[] arguments = command.toArray(String[]::new);
         assertThat(ours(arguments)).isEqualTo(kubo.ipfs(arguments));
+    }
+
+    @Test
+    void theListedCommandsAreKubos() throws IOException, InterruptedException {
+        String request = "/api/v0/commands?encoding=text";
+        List<String> theirs =
+                Rest.send("POST", kuboPort(), request).body().lines().toList();
+        // provide once is newer than some Kubos
+        assertThat(Rest.send("POST", rpc, request).body().lines().filter(line -> !line.equals("ipfs provide once")))
+                .contains("ipfs stats bw")
+                .doesNotContain("ipfs shutdown")
+                .isSubsetOf(theirs);
+        assertThat(ours("stats", "bw")).startsWith("Bandwidth").contains("TotalIn", "RateOut");
     }
 
     @Test

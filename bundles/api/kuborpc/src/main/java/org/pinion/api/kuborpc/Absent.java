@@ -80,7 +80,7 @@ final class Absent {
                 """,
             BLOCKS_ONLY,
             """
-                ping stats/bw bitswap/ledger p2p/close p2p/forward p2p/listen p2p/ls p2p/stream/close p2p/stream/ls
+                ping bitswap/ledger p2p/close p2p/forward p2p/listen p2p/ls p2p/stream/close p2p/stream/ls
                 pubsub/ls pubsub/peers pubsub/pub pubsub/reset pubsub/sub
                 """,
             PROFILE,

@@ -21,7 +21,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Codecs;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
@@ -147,7 +146,7 @@ final class BlockCommands {
     }
 
     static long codecOf(String name) {
-        return Codecs.code(name).orElseThrow(() -> new KuboException("unknown multicodec: \"" + name + "\""));
+        return BlockValues.code(name);
     }
 
     static long hashOf(String name) {

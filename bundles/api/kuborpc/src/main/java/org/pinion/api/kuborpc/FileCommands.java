@@ -50,9 +50,9 @@ final class FileCommands {
         return List.of(
                 Command.of("cat", this::cat, "offset", "length", "offline"),
                 Command.of("get", new GetCommand(node)::get, "archive", "compress", "compression-level", "offline"),
-                Command.of("ls", this::list, "headers", "resolve-type", "size", "stream", "offline"),
+                Command.of("ls", this::list, "headers", "resolve-type", "size", "stream", "long", "offline"),
                 Command.of("files/ls", this::filesList, "long"),
-                Command.of("files/stat", this::filesStat, "hash", "size", "offline"),
+                Command.of("files/stat", this::filesStat, "format", "hash", "size", "offline"),
                 Command.of("files/read", this::filesRead, "offset", "count"));
     }
 
@@ -73,7 +73,8 @@ final class FileCommands {
             long total = 0;
             for (String path : paths) {
                 Cid cid = ContentPath.resolve(path, blocks);
-                total += fileBytes(reader.stat(cid));
+                UnixFsStat stat = reader.stat(cid);
+                total += stat.type() == UnixFsType.SYMLINK ? stat.fileBytes() : fileBytes(stat);
                 files.add(cid);
             }
             long sent = Math.max(0, Math.min(total - offset, limited ? length : Long.MAX_VALUE));
@@ -81,19 +82,31 @@ final class FileCommands {
                 long skip = offset;
                 long left = sent;
                 for (Cid file : files) {
-                    long size = reader.stat(file).fileBytes();
+                    UnixFsStat stat = reader.stat(file);
+                    long size = stat.fileBytes();
                     if (skip >= size) {
                         skip -= size;
                         continue;
                     }
                     long part = Math.min(left, size - skip);
-                    copy(reader, file, skip, part, out);
+                    if (stat.type() == UnixFsType.SYMLINK) {
+                        out.write(symlinkBytes(file, blocks), (int) skip, (int) part);
+                    } else {
+                        copy(reader, file, skip, part, out);
+                    }
                     left -= part;
                     skip = 0;
                 }
                 out.flush();
             }
         }
+    }
+
+    /** The target of a symbolic link, which need not be UTF-8. */
+    static byte[] symlinkBytes(Cid link, BlockSource blocks) throws IOException {
+        byte[] message = DagPb.decode(blocks.get(link)).data();
+        byte[] target = message == null ? null : UnixFsNode.decode(message).data();
+        return target == null ? new byte[0] : target;
     }
 
     static long fileBytes(UnixFsStat stat) {
@@ -168,6 +181,9 @@ final class FileCommands {
     private static void entries(Cid cid, UnixFsReader reader, BlockSource blocks, UnixFsReader.EntryVisitor visitor)
             throws IOException {
         if (cid.codec() != Cid.DAG_PB) {
+            for (Cid link : DagWalk.links(cid, blocks.get(cid))) {
+                visitor.entry(new DirectoryEntry("", link, 0));
+            }
             return;
         }
         if (reader.stat(cid).isDirectory()) {

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HeaderValue;
@@ -86,9 +87,12 @@ record Format(
 
         /** The form in which blocks of a codec are; null = it holds no value that clients read. */
         static @Nullable Kind of(long codec) {
-            return codec == DagJson.CODEC
-                    ? DAG_JSON
-                    : codec == Cid.DAG_CBOR ? DAG_CBOR : codec == 0x0200 ? JSON : codec == 0x51 ? CBOR : null;
+            if (codec == CodecRegistry.DAG_JSON) {
+                return DAG_JSON;
+            } else if (codec == Cid.DAG_CBOR) {
+                return DAG_CBOR;
+            }
+            return codec == CodecRegistry.JSON ? JSON : codec == CodecRegistry.CBOR ? CBOR : null;
         }
     }
 
@@ -97,15 +101,16 @@ record Format(
         String wanted = request.parameter("format");
         Kind kind = Kind.FILES;
         if (!wanted.isEmpty()) {
+            // Other values are not meant for the gateway: pages add format=webp to the URLs of images, for example.
             kind = Stream.of(Kind.values())
                     .filter(known -> known.parameter.equals(wanted))
                     .findFirst()
-                    .orElseThrow(() -> new GatewayException(
-                            406,
-                            "format " + wanted
-                                    + " is not given here; use raw, car, tar, json, cbor, dag-json, dag-cbor,"
-                                    + " or none for files"));
+                    .orElse(Kind.FILES);
         }
+        if (wanted.equals("ipns-record")) {
+            throw new GatewayException(400, "format ipns-record needs an /ipns path");
+        }
+        boolean negotiated = kind == Kind.FILES;
         for (String header : request.headers().getOrDefault("accept", List.of())) {
             for (String part : header.split(",")) {
                 HeaderValue value = HeaderValue.parse(part);
@@ -114,10 +119,10 @@ record Format(
                         .filter(known -> known != Kind.FILES && known.mediaType.equals(type))
                         .findFirst()
                         .orElse(null);
-                if (accepted != null && (kind == accepted || wanted.isEmpty())) {
-                    return of(accepted, request, value.parameters(), wanted.isEmpty());
-                } else if (accepted == null && type.startsWith("application/vnd.ip") && wanted.isEmpty()) {
-                    throw new GatewayException(406, "format " + type + " is not given here");
+                if (accepted != null && (kind == accepted || negotiated)) {
+                    return of(accepted, request, value.parameters(), negotiated);
+                } else if (accepted == null && type.startsWith("application/vnd.ip") && negotiated) {
+                    throw new GatewayException(400, "unsupported response format requested: " + type);
                 }
             }
         }

@@ -197,12 +197,16 @@ public final class GatewayApi implements HttpApi {
     private void run(Exchange exchange) throws IOException {
         KuboCall.Deadline deadline = KuboCall.Deadline.each(PATIENCE, executors).endingWith(exchange);
         boolean cached = exchange.request().header("cache-control").orElse("").contains("only-if-cached");
-        if (RoutingRequest.isMeant(exchange)) {
-            RoutingRequest.answer(exchange, node, deadline);
-            return;
-        }
-        try (Fetcher blocks = new Fetcher(node, deadline, cached)) {
-            new GatewayRequest(exchange, blocks, deadline.epochSeconds()).answer();
+        try (Fetcher blocks = new Fetcher(node, deadline, cached);
+                Fetcher local = new Fetcher(node, deadline, true)) {
+            if (GatewayRedirects.toCanonicalUrl(exchange)) {
+                return;
+            }
+            if (RoutingRequest.isMeant(exchange)) {
+                RoutingRequest.answer(exchange, node, deadline);
+            } else {
+                new GatewayRequest(exchange, blocks, local, deadline.epochSeconds()).answer();
+            }
         } catch (GatewayException e) {
             refuse(exchange, e.status(), e);
         } catch (Reply.ClientGoneException e) {

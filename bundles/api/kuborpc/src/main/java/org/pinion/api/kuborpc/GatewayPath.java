@@ -16,30 +16,25 @@ package org.pinion.api.kuborpc;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
 
-/** What a request to the gateway names, {@code /ipfs/<cid>/name/name}, and where it leads. For one thread. */
+/** The content path of a gateway request, {@code /ipfs/<cid>/name/name}, and where it leads. For one thread. */
 final class GatewayPath {
     private final String text;
-    private final List<String> names = new ArrayList<>();
+    private final List<String> names;
     private final List<Cid> roots = new ArrayList<>();
-    private boolean slash;
-
-    GatewayPath(String text) {
-        this.text = text;
-    }
+    private boolean insideBlock;
 
     /**
-     * Takes the path apart; what is not in its simplest form is refused.
-     *
-     * @param worker whether a page wants to register a service worker from there
+     * Parses a decoded path. Dot segments and slashes that were percent-encoded are resolved here, but never across the CID:
+     * the URL would then show one root and deliver another.
      */
-    void parse(boolean worker) {
-        String[] parts = text.split("/", -1);
+    GatewayPath(String decoded) {
+        String[] parts = decoded.split("/", 4);
         if (parts.length >= 2 && parts[1].equals("ipns")) {
             throw new GatewayException(
                     501, "the embedded IPFS node has no /ipns; resolve the name elsewhere and use /ipfs/<cid>");
@@ -48,92 +43,82 @@ final class GatewayPath {
             throw new GatewayException(404, "404 page not found");
         }
         if (parts.length < 3 || parts[2].isEmpty()) {
-            throw new GatewayException(400, "invalid path \"" + text + "\": path does not have enough components");
-        }
-        for (int i = 3; i < parts.length; i++) {
-            boolean last = i == parts.length - 1;
-            if (last && parts[i].isEmpty()) {
-                slash = true;
-            } else if (!Tar.isPlain(parts[i])) {
-                throw new GatewayException(
-                        400,
-                        "invalid path \"" + text + "\": empty names, \".\", \"..\" and backslashes are not allowed");
-            } else {
-                names.add(parts[i]);
-            }
-        }
-        if (names.isEmpty() && !slash && worker) {
-            // a worker of one root would get the requests of all others under /ipfs/
-            throw new GatewayException(400, "navigator.serviceWorker: registration is not allowed for this scope");
+            throw invalid(decoded, "path does not have enough components");
         }
         try {
             roots.add(Cid.parse(parts[2]));
         } catch (IllegalArgumentException e) {
-            throw new GatewayException(400, "invalid path \"" + text + "\": invalid cid: " + e.getMessage());
+            throw invalid(decoded, "invalid cid: " + e.getMessage());
         }
+        text = GatewayRedirects.clean(decoded);
+        if (!(text + "/").startsWith("/ipfs/" + parts[2] + "/")) {
+            throw invalid(decoded, "\"..\" leads above the CID");
+        }
+        List<String> segments = List.of(text.split("/", 0));
+        names = segments.subList(3, segments.size());
     }
 
-    /** Follows the names through folders and through values in blocks; the block at their end. */
+    private static GatewayException invalid(String path, String reason) {
+        return new GatewayException(400, "invalid path \"" + path + "\": " + reason);
+    }
+
+    /** Follows the names through directories and through the values in blocks; returns the last block on the way. */
     Cid follow(BlockSource blocks) throws IOException {
         UnixFsReader reader = new UnixFsReader(blocks);
         Cid at = roots.get(0);
         int next = 0;
         while (next < names.size()) {
-            if (at.codec() == Cid.DAG_CBOR || at.codec() == DagJson.CODEC) {
-                Object value = DagJson.decode(at.codec(), blocks.get(at));
-                while (!(value instanceof Cid) && next < names.size()) {
-                    value = field(value, names.get(next++));
-                }
-                at = link(value);
-            } else {
+            if (at.codec() == Cid.DAG_PB || at.codec() == Cid.RAW) {
                 try {
                     at = reader.resolve(at, names.get(next++));
                 } catch (NoSuchEntryException e) {
-                    throw missing(e);
+                    throw missing(String.valueOf(e.getMessage()));
                 }
+            } else {
+                Object value = BlockValues.decode(at.codec(), blocks.get(at));
+                while (!(value instanceof Cid) && next < names.size()) {
+                    String name = names.get(next++);
+                    if (!DataModel.has(value, name)) {
+                        throw missing("no link named \"" + name + "\" under " + at);
+                    }
+                    value = DataModel.get(value, name);
+                }
+                if (!(value instanceof Cid link)) {
+                    insideBlock = true;
+                    return at;
+                }
+                at = link;
             }
             roots.add(at);
         }
         return at;
     }
 
-    private @Nullable Object field(@Nullable Object value, String name) {
-        try {
-            return ContentPath.field(value, name);
-        } catch (KuboException e) {
-            throw missing(e);
-        }
+    private GatewayException missing(String reason) {
+        return new GatewayException(404, "failed to resolve " + text + ": " + reason);
     }
 
-    private GatewayException missing(Exception e) {
-        return new GatewayException(404, "failed to resolve " + text + ": " + e.getMessage());
-    }
-
-    private Cid link(@Nullable Object value) {
-        if (value instanceof Cid link) {
-            return link;
-        }
-        throw new GatewayException(
-                501,
-                text + " ends inside a block: reading IPLD Kinds other than Links (CBOR Tag 42) is not implemented;"
-                        + " take the whole block");
+    /** The path in its clean form. */
+    String text() {
+        return text;
     }
 
     List<String> names() {
         return names;
     }
 
-    /** The last name; empty = the path has none. */
+    /** The last name; empty if the path has none. */
     String lastName() {
         return names.isEmpty() ? "" : names.get(names.size() - 1);
     }
 
-    /** The blocks that names lead to, from the first CID on. */
+    /** The blocks that the names lead to, from the first CID on. */
     List<Cid> roots() {
         return roots;
     }
 
-    boolean endsWithSlash() {
-        return slash;
+    /** Whether {@link #follow} ended at a value inside a block instead of at a link. */
+    boolean endsInsideBlock() {
+        return insideBlock;
     }
 }

@@ -76,12 +76,15 @@ final class GetCommand {
      */
     static void archive(UnixFsReader reader, Cid cid, String name, OutputStream out, long now) throws IOException {
         try (Tar tar = new Tar(out, now)) {
-            tree(reader, cid, name, tar, 0);
+            tree(reader, cid, name, new Archive(tar, new TarPaths(name)), 0);
             tar.finish();
         }
     }
 
-    private static void tree(UnixFsReader reader, Cid cid, String name, Tar tar, int depth) throws IOException {
+    private record Archive(Tar tar, TarPaths paths) {}
+
+    private static void tree(UnixFsReader reader, Cid cid, String name, Archive archive, int depth) throws IOException {
+        Tar tar = archive.tar();
         if (depth > MAX_DEPTH) {
             throw new KuboException("directory " + name + " is deeper than " + MAX_DEPTH + " levels");
         }
@@ -90,14 +93,13 @@ final class GetCommand {
             case DIRECTORY, HAMT_SHARD -> {
                 tar.directory(name, stat);
                 for (DirectoryEntry entry : reader.list(cid, FileCommands.MAX_ROWS)) {
-                    if (!Tar.isPlain(entry.name())) {
-                        throw new KuboException(
-                                "directory " + name + " has an entry that is no file name: \"" + entry.name() + "\"");
-                    }
-                    tree(reader, entry.cid(), name + "/" + entry.name(), tar, depth + 1);
+                    tree(reader, entry.cid(), archive.paths().resolve(name, entry.name()), archive, depth + 1);
                 }
             }
-            case SYMLINK -> tar.link(name, reader.symlinkTarget(cid), stat);
+            case SYMLINK -> {
+                tar.link(name, reader.symlinkTarget(cid), stat);
+                archive.paths().addLink(name);
+            }
             case RAW, FILE, METADATA -> {
                 tar.file(name, stat.fileBytes(), stat);
                 FileCommands.copy(reader, cid, 0, stat.fileBytes(), tar.content());

@@ -15,10 +15,14 @@ package org.pinion.api.kuborpc;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.GoDuration;
@@ -55,16 +59,28 @@ final class KuboCall {
             Map.entry("count", "n"),
             Map.entry("num-providers", "n"),
             Map.entry("force", "f"),
+            Map.entry("peer", "p"),
+            Map.entry("proto", "t"),
+            Map.entry("interval", "i"),
             Map.entry("format", "f"));
 
+    /** Those that Kubo knows. All but {@code text} are answered in JSON. */
+    private static final Set<String> ENCODINGS = Set.of("", "json", "text", "textnl", "xml", "octet-stream");
+
     private final Exchange exchange;
+    private final TextEncoding.@Nullable Encoder textEncoder;
     private final List<String> given;
     private final List<String> query;
     private final Deadline deadline;
 
     /** @param given what stands before the arguments of the query: {@code /api/v0/cat/<cid>} is one more way to say it */
-    KuboCall(Exchange exchange, List<String> given, Executors executors) {
+    KuboCall(Exchange exchange, String command, List<String> given, Executors executors) {
         this.exchange = exchange;
+        String encoding = encoding(exchange.request());
+        if (!ENCODINGS.contains(encoding)) {
+            throw new UsageException("invalid encoding: " + encoding);
+        }
+        this.textEncoder = encoding.equals("text") ? TextEncoding.of(command) : null;
         this.given = given;
         this.query = Stream.concat(given.stream(), exchange.request().query().getOrDefault("arg", List.of()).stream())
                 .toList();
@@ -73,6 +89,24 @@ final class KuboCall {
 
     Exchange exchange() {
         return exchange;
+    }
+
+    /** The encoding of results that a request asks for; empty for the default. */
+    static String encoding(Exchange.Request request) {
+        String encoding = request.parameter("encoding");
+        return encoding.isEmpty() ? request.parameter("enc") : encoding;
+    }
+
+    /** The media type of what {@link #encode} returns. */
+    String resultType() {
+        return textEncoder == null ? "application/json" : "text/plain";
+    }
+
+    /** One result of the command, in the encoding that the client asked for. */
+    byte[] encode(@Nullable Object result) {
+        return textEncoder == null
+                ? Json.line(result)
+                : textEncoder.encode(this, new ResultView(result)).getBytes(StandardCharsets.UTF_8);
     }
 
     Deadline deadline() {
@@ -221,7 +255,7 @@ final class KuboCall {
         private long endNanos;
         private @Nullable Exchange unwatched;
         private long watchFromNanos;
-        private volatile boolean abandoned;
+        private final CountDownLatch abandoned = new CountDownLatch(1);
 
         private Deadline(Executors executors, long endNanos, boolean given, long stepNanos) {
             this.executors = executors;
@@ -268,9 +302,9 @@ final class KuboCall {
             Exchange exchange = unwatched;
             if (exchange != null && now - watchFromNanos >= 0) {
                 unwatched = null;
-                exchange.onStop(() -> abandoned = true);
+                exchange.onStop(abandoned::countDown);
             }
-            if (abandoned) {
+            if (abandoned.getCount() == 0) {
                 throw KuboException.cancelled();
             }
             long left = endNanos - now;
@@ -283,6 +317,16 @@ final class KuboCall {
         /** Nanoseconds for which a caller may block before it asks again; fails like {@link #left}. */
         long nextWaitNanos() {
             return Math.min(left(), CLIENT_CHECK_NANOS);
+        }
+
+        /** Blocks for a time; fails like {@link #left} as soon as the client no longer waits. */
+        void pause(Duration time) throws InterruptedException {
+            long end = now() + (time.compareTo(LONGEST) > 0 ? LONGEST : time).toNanos();
+            for (long rest = end - now(); rest > 0; rest = end - now()) {
+                if (abandoned.await(Math.min(rest, nextWaitNanos()), TimeUnit.NANOSECONDS)) {
+                    throw KuboException.cancelled();
+                }
+            }
         }
 
         long now() {

@@ -80,8 +80,9 @@ public final class KuboRpcApi implements HttpApi {
         access = new Access(settings);
         this.executors = executors;
         workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
+        Map<String, Command> available = new TreeMap<>();
         Stream.of(
-                        new NodeCommands(node, section, commands).commands(),
+                        new NodeCommands(node, section, available).commands(),
                         new AddCommand(node, profile(section)).commands(),
                         new FileCommands(node).commands(),
                         new BlockCommands(node).commands(),
@@ -91,9 +92,11 @@ public final class KuboRpcApi implements HttpApi {
                         new RepoCommands(node).commands(),
                         new SwarmCommands(node).commands(),
                         new RoutingCommands(node).commands(),
-                        Absent.commands())
+                        new BandwidthCommand(node).commands())
                 .flatMap(List::stream)
-                .forEach(command -> commands.put(command.name(), command));
+                .forEach(command -> available.put(command.name(), command));
+        Absent.commands().forEach(command -> commands.put(command.name(), command));
+        commands.putAll(available);
     }
 
     /** Ends what runs. */
@@ -212,7 +215,7 @@ public final class KuboRpcApi implements HttpApi {
 
     private void answer(Exchange exchange, Command command, List<String> given) throws IOException {
         try {
-            command.handler().run(new KuboCall(exchange, given, executors));
+            command.handler().run(new KuboCall(exchange, command.name(), given, executors));
         } catch (UsageException e) {
             if (exchange.isCommitted()) {
                 Reply.error(exchange, 400, String.valueOf(e.getMessage()));

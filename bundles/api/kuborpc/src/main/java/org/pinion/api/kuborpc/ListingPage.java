@@ -27,27 +27,40 @@ final class ListingPage {
     /** Writes the page row by row. */
     static void write(String path, Cid cid, boolean hasParent, UnixFsReader reader, OutputStream out)
             throws IOException {
-        String title = escaped(path);
-        text(
-                out,
-                "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"><title>" + title + "</title>\n"
-                        + "<style>body{font-family:sans-serif;margin:2em}td{padding:.1em 1em .1em 0}</style></head>\n"
-                        + "<body><h1>" + title + "</h1>\n<p>" + cid + "</p>\n<table>\n");
+        begin(out, "Index of " + path);
+        text(out, "<p>" + cid + "</p>\n<table>\n");
         if (hasParent) {
             text(out, "<tr><td><a href=\"..\">..</a></td><td></td><td></td></tr>\n");
         }
         reader.forEachEntry(cid, entry -> {
-            String link = "./"
-                    + URLEncoder.encode(entry.name(), StandardCharsets.UTF_8).replace("+", "%20");
+            String name =
+                    URLEncoder.encode(entry.name(), StandardCharsets.UTF_8).replace("+", "%20");
             text(
                     out,
-                    "<tr><td><a href=\"" + link + "\">" + escaped(entry.name()) + "</a></td><td>"
-                            + entry.cumulativeBytes() + "</td><td>" + entry.cid() + "</td></tr>\n");
+                    "<tr><td><a href=\"./" + name + "\">" + escaped(entry.name()) + "</a></td><td>"
+                            + entry.cumulativeBytes() + "</td><td><a href=\"/ipfs/" + entry.cid() + "?filename=" + name
+                            + "\">" + entry.cid() + "</a></td></tr>\n");
         });
-        text(out, "</table>\n</body>\n</html>\n");
+        text(out, "</table>\n");
+        end(out);
     }
 
-    private static void text(OutputStream out, String text) throws IOException {
+    /** Begins a generated page of the gateway. */
+    static void begin(OutputStream out, String heading) throws IOException {
+        String title = escaped(heading);
+        text(
+                out,
+                "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"><title>" + title + "</title>\n"
+                        + "<style>body{font-family:sans-serif;margin:2em;overflow-wrap:anywhere}"
+                        + "td{padding:.1em 1em .1em 0}dt{font-weight:bold}</style></head>\n"
+                        + "<body><h1>" + title + "</h1>\n");
+    }
+
+    static void end(OutputStream out) throws IOException {
+        text(out, "</body>\n</html>\n");
+    }
+
+    static void text(OutputStream out, String text) throws IOException {
         out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 

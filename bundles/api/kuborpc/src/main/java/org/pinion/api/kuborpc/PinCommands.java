@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
@@ -47,9 +48,9 @@ final class PinCommands {
 
     List<Command> commands() {
         return List.of(
-                Command.of("pin/add", this::add, "recursive", "name", "progress"),
+                Command.of("pin/add", this::add, "recursive", "name", "progress", "offline"),
                 Command.of("pin/rm", this::remove, "recursive"),
-                Command.of("pin/update", this::update, "unpin"),
+                Command.of("pin/update", this::update, "unpin", "offline"),
                 Command.of("pin/ls", new PinListing(node)::list, "type", "quiet", "name", "stream", "names"),
                 Command.of("pin/verify", call -> VerifyCommands.pins(node, call), "verbose", "quiet"));
     }
@@ -95,6 +96,9 @@ final class PinCommands {
         List<String> pinned = new ArrayList<>();
         try (Fetcher blocks = new Fetcher(node, call)) {
             List<Cid> roots = ContentPath.resolve(call.args("ipfs-path"), blocks);
+            for (Cid root : roots) {
+                checkOffline(root, recursive, call, blocks);
+            }
             check(roots, recursive, call, out);
             for (Cid root : roots) {
                 try {
@@ -108,6 +112,26 @@ final class PinCommands {
             }
         }
         out.end(Json.object("Pins", pinned));
+    }
+
+    /** With {@code offline=true}, refuses a pin whose blocks are not all here, because pinning would wait for them. */
+    private void checkOffline(Cid root, boolean recursive, KuboCall call, Fetcher blocks) throws IOException {
+        if (!call.flag("offline", false)) {
+            return;
+        }
+        // A raw block has no links, so it need not be read.
+        BlockSource local =
+                cid -> cid.codec() == Cid.RAW && node.blocks().contains(cid) ? new byte[0] : blocks.get(cid);
+        try {
+            if (recursive) {
+                new DagWalk(local, new Seen(), false)
+                        .run(root, (cid, data) -> call.deadline().left());
+            } else {
+                local.get(root);
+            }
+        } catch (KuboException e) {
+            throw new KuboException("pin: " + e.getMessage(), e);
+        }
     }
 
     /** Refuses what cannot be pinned before anything is; with several, one that nobody has is such a thing. */
@@ -219,6 +243,7 @@ final class PinCommands {
                 if (status(to, true, call) == IpfsPinStatus.RECURSIVE) {
                     throw new KuboException("'to' cid was already recursively pinned");
                 }
+                checkOffline(to, true, call, blocks);
                 CompletableFuture<Void> pinning = node.connector().pin(pin(to, true));
                 try {
                     Node.await(pinning, call.deadline());

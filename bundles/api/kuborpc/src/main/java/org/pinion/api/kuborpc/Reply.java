@@ -33,14 +33,15 @@ final class Reply {
 
     private Reply() {}
 
-    /** One JSON value. */
+    /** One result. */
     static void single(KuboCall call, @Nullable Object value) throws IOException {
         Exchange exchange = call.exchange();
-        exchange.header("Content-Type", "application/json").announceTrailer(STREAM_ERROR);
-        await(exchange.write(ByteBuffer.wrap(Json.line(value))));
+        byte[] encoded = call.encode(value);
+        exchange.header("Content-Type", call.resultType()).announceTrailer(STREAM_ERROR);
+        await(exchange.write(ByteBuffer.wrap(encoded)));
     }
 
-    /** JSON values, one on each line. The head is sent with the first. */
+    /** A stream of results. The head is sent with the first. */
     static Values values(KuboCall call) {
         return new Values(call);
     }
@@ -66,8 +67,11 @@ final class Reply {
             exchange.trailer(STREAM_ERROR, message);
             return;
         }
-        exchange.status(status).header("Content-Type", "application/json");
-        byte[] line = Json.line(Json.object("Message", message, "Code", 0, "Type", "error"));
+        boolean text = KuboCall.encoding(exchange.request()).equals("text");
+        exchange.status(status).header("Content-Type", text ? "text/plain" : "application/json");
+        byte[] line = text
+                ? message.getBytes(StandardCharsets.UTF_8)
+                : Json.line(Json.object("Message", message, "Code", 0, "Type", "error"));
         exchange.header("Content-Length", Integer.toString(line.length));
         await(exchange.write(ByteBuffer.wrap(line)));
     }
@@ -111,7 +115,7 @@ final class Reply {
     }
 
     /** The answer's body. */
-    static final class Body extends OutputStream {
+    private static final class Body extends OutputStream {
         private final Exchange exchange;
 
         Body(Exchange exchange) {
@@ -146,7 +150,7 @@ final class Reply {
             if (!begun) {
                 begun = true;
                 call.exchange()
-                        .header("Content-Type", "application/json")
+                        .header("Content-Type", call.resultType())
                         .header("X-Chunked-Output", "1")
                         .announceTrailer(STREAM_ERROR);
                 lastFlush = call.deadline().now();
@@ -162,7 +166,7 @@ final class Reply {
 
         /** Sends a value soon: with others if they come fast. */
         void put(Object value) throws IOException {
-            byte[] line = Json.line(value);
+            byte[] line = call.encode(value);
             begin();
             if (size + line.length > buffer.length) {
                 flush();

@@ -38,6 +38,9 @@ import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 final class RoutingRequest {
     private static final String START = "/routing/v1/";
     private static final String LINES = "application/x-ndjson";
+    /** Caches may serve a result for as long as the DHT keeps a provider record, 48 hours. */
+    private static final String STALE = ", stale-while-revalidate=172800, stale-if-error=172800";
+
     private static final int MOST_IN_A_LIST = 20;
     private static final int MOST_LINES = 100;
 
@@ -76,7 +79,7 @@ final class RoutingRequest {
         }
         RoutingRequest request = new RoutingRequest(exchange, deadline);
         try {
-            NodeRouting routing = node.network().routing().orElseThrow(Absent::routing);
+            NodeRouting routing = node.network().routing().orElse(null);
             if (what.equals("providers")) {
                 request.providers(routing, Cid.parse(parts[1]));
             } else {
@@ -99,7 +102,11 @@ final class RoutingRequest {
                 : PeerId.parse(text);
     }
 
-    private void providers(NodeRouting routing, Cid cid) throws IOException {
+    private void providers(@Nullable NodeRouting routing, Cid cid) throws IOException {
+        if (routing == null) {
+            end("Providers");
+            return;
+        }
         try (ProviderSearch search = new ProviderSearch(routing, cid, inLines ? MOST_LINES : MOST_IN_A_LIST)) {
             for (Provider next = search.next(deadline); next != null; next = search.next(deadline)) {
                 tell(next);
@@ -112,7 +119,11 @@ final class RoutingRequest {
         end("Providers");
     }
 
-    private void peer(NodeRouting routing, PeerId peer) throws IOException {
+    private void peer(@Nullable NodeRouting routing, PeerId peer) throws IOException {
+        if (routing == null) {
+            end("Peers");
+            return;
+        }
         try {
             tell(new Provider(peer, Node.await(routing.findPeer(peer), deadline), List.of()));
         } catch (KuboException late) {
@@ -177,7 +188,7 @@ final class RoutingRequest {
             begun = true;
             exchange.header("Content-Type", inLines ? LINES : "application/json")
                     .header("Vary", "Accept")
-                    .header("Cache-Control", "public, max-age=" + (isFound ? 300 : 15));
+                    .header("Cache-Control", "public, max-age=" + (isFound ? 300 : 15) + STALE);
         }
     }
 

@@ -40,16 +40,6 @@ final class Tar implements AutoCloseable {
         this.now = now;
     }
 
-    /** Whether a name stays in the folder that it is in. */
-    static boolean isPlain(String name) {
-        return !name.isEmpty()
-                && !name.equals(".")
-                && !name.equals("..")
-                && name.indexOf('/') < 0
-                && name.indexOf('\\') < 0
-                && name.indexOf(0) < 0;
-    }
-
     void directory(String name, UnixFsStat stat) throws IOException {
         entry(name, '5', 0, "", new Attributes(mode(stat, 0755), seconds(stat)));
     }

@@ -16,7 +16,6 @@ package org.pinion.api.kuborpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -185,31 +184,6 @@ class PartsTest {
                 .contains("12 mtime=-5\n")
                 .contains("0000640");
         assertThat(bytes.size()).isEqualTo(512 * 6);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", ".", "..", "a/b", "a\\b"})
-    void namesThatLeaveTheirFolderAreNotPlain(String name) {
-        assertThat(Tar.isPlain(name)).isFalse();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "a.html,x,text/html",
-        "a.svg,x,image/svg+xml",
-        "a,<!DOCTYPE html>,text/html",
-        "a,<svg xmlns='x'/>,image/svg+xml",
-        "a,0000ftypisom,video/mp4",
-        "a,RIFF0000WEBPVP8,image/webp",
-        "a,ID3 tag,audio/mpeg",
-        "a,{\"a\":1},application/json",
-        "a,{a},text/plain; charset=utf-8",
-        "a,'',text/plain",
-        "a,hello,text/plain; charset=utf-8"
-    })
-    void typesFollowNamesThenContent(String name, String content, String type) throws IOException {
-        byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
-        assertThat(MediaTypes.of(name, () -> new ByteArrayInputStream(bytes))).isEqualTo(type);
     }
 
     @Test

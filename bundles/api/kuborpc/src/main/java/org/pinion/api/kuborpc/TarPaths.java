@@ -1,0 +1,73 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.kuborpc;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Gives the entries of one archive their paths. A directory entry may be named {@code a/b} or {@code ../b}, as in Kubo, as
+ * long as extracting the archive writes nothing outside its root. For one thread.
+ */
+final class TarPaths {
+    /** Bounds the memory for symbolic links. Beyond it, only names without a slash are accepted. */
+    private static final int MAX_LINK_CHARS = 1 << 20;
+
+    private final String root;
+    private final Set<String> links = new HashSet<>();
+    private long linkChars;
+
+    /** An entry that cannot be extracted safely. */
+    static final class UnsafeEntryException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private UnsafeEntryException(String directory, String name, String reason) {
+            super("the entry \"" + name + "\" of " + directory + " " + reason
+                    + ", which a tar archive must not do; export the directory as a CAR instead");
+        }
+    }
+
+    TarPaths(String root) {
+        this.root = root;
+    }
+
+    /** Records that a path is a symbolic link, through which later entries could leave the root. */
+    void addLink(String path) {
+        linkChars += path.length();
+        if (linkChars <= MAX_LINK_CHARS) {
+            links.add(path);
+        }
+    }
+
+    /** The path of an entry of a directory. */
+    String resolve(String directory, String name) throws UnsafeEntryException {
+        String path = GatewayRedirects.clean(directory + "/" + name + "/.").substring(1);
+        // Windows takes a backslash for a separator.
+        boolean leavesOnWindows = List.of(path.split("[/\\\\]", -1)).contains("..");
+        if (!path.startsWith(root + "/") || leavesOnWindows || name.indexOf(0) >= 0) {
+            throw new UnsafeEntryException(directory, name, "leads outside the root");
+        }
+        if (name.indexOf('/') >= 0 && linkChars > MAX_LINK_CHARS) {
+            throw new UnsafeEntryException(directory, name, "may lead through a symbolic link");
+        }
+        for (int end = path.length(); end > 0 && !links.isEmpty(); end = path.lastIndexOf('/', end - 1)) {
+            if (links.contains(path.substring(0, end))) {
+                throw new UnsafeEntryException(directory, name, "leads through a symbolic link");
+            }
+        }
+        return path;
+    }
+}
