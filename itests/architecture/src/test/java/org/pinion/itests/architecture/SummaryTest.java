@@ -39,8 +39,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.pinion.itests.testkit.Program;
 
 /** Runs etc/build/TestSummary.java on the reports that JUnit writes for the sample classes below. */
-class TestSummaryTest {
-    private static final String IS_SAMPLE = "org.pinion.itests.architecture.TestSummaryTest#isSample";
+class SummaryTest {
+    private static final String IS_SAMPLE = "org.pinion.itests.architecture.SummaryTest#isSample";
 
     @TempDir
     static Path compiled;
