@@ -31,6 +31,7 @@ import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
@@ -71,7 +72,7 @@ final class HealthRoutes {
                 new Route("MetricNames", "GET", "/monitor/metrics", this::names),
                 new Route("GetToken", "POST", "/token", this::token),
                 new Route("Ready", "GET", "/health/ready", this::ready),
-                new Route("Health", "GET", "/health", Replies::empty));
+                new Route("Health", "GET", "/health", (NonBlockingHandler) Replies::empty));
     }
 
     /** A token for who asks; with a lifetime of our own parameter's, else as long as the password. */

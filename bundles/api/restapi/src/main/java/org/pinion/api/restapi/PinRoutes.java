@@ -37,7 +37,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinIndexes;
 
 /** Pin set: pinning, unpinning, allocations. */
-final class PinRoutes {
+final class PinRoutes implements AutoCloseable {
     /** Lists that are read ahead at once; each holds some megabytes at most. */
     private static final int MOST_READ_AHEAD = 2;
 
@@ -45,11 +45,18 @@ final class PinRoutes {
     private final Part<Pinset> pinset;
     private final Part<PinIndexes> indexes;
     private final Executors executors;
+    private final PinDispatcher dispatcher;
 
     PinRoutes(Parts parts, Executors executors) {
         pinset = parts.of(Pinset.class);
         indexes = parts.of(PinIndexes.class);
         this.executors = executors;
+        dispatcher = new PinDispatcher(executors, this::pin);
+    }
+
+    @Override
+    public void close() {
+        dispatcher.close();
     }
 
     List<Route> allocations() {
@@ -60,7 +67,7 @@ final class PinRoutes {
 
     List<Route> changes() {
         List<Route> routes = new ArrayList<>();
-        routes.add(new Route("Pin", "POST", "/pins/{hash}", this::pin));
+        routes.add(new Route("Pin", "POST", "/pins/{hash}", dispatcher));
         for (String space : List.of("ipfs", "ipns", "ipld")) {
             String path = "/pins/" + space + "/{path...}";
             routes.add(new Route("PinPath", "POST", path, exchange -> pinPath(exchange, space)));
@@ -103,7 +110,7 @@ final class PinRoutes {
         PinOptions options = options(exchange);
         return Replies.later(
                 exchange,
-                change(pins -> pins.pin(Pin.of(cid, options))),
+                pinset.call(pins -> pins.pin(Pin.of(cid, options))),
                 (out, pin) -> JsonRecords.pin(out, pin, true));
     }
 

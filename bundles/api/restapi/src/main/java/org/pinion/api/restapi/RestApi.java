@@ -73,6 +73,7 @@ public final class RestApi implements HttpApi, PinsetListener, AlertListener, St
     private final Events events;
     private final PeerId self;
     private final Parts parts;
+    private final PinRoutes pins;
     private final Part<Host> host;
     private @Nullable Host heard;
     private @Nullable Registration connections;
@@ -93,7 +94,7 @@ public final class RestApi implements HttpApi, PinsetListener, AlertListener, St
         this.self = secrets.peerId();
         this.events = new Events(executors, KEPT_EVENTS);
         this.parts = new Parts(context);
-        PinRoutes pins = new PinRoutes(parts, executors);
+        this.pins = new PinRoutes(parts, executors);
         StatusRoutes statusRoutes = new StatusRoutes(parts, pins, executors);
         // ours come first: what follows decides between the reference's 404 and 405
         List<Route> all = new ArrayList<>(statusRoutes.syncs());
@@ -145,6 +146,7 @@ public final class RestApi implements HttpApi, PinsetListener, AlertListener, St
     synchronized void close() {
         closeLegacy();
         parts.close();
+        pins.close();
         hear();
         events.close();
     }

@@ -133,6 +133,11 @@ final class ApiHandler {
         return otherwise != null;
     }
 
+    /** Whether a route is served without checking credentials. */
+    boolean isOpen(Route route) {
+        return route.access() == Access.ANYONE || !live().credentials.areWanted();
+    }
+
     /** The decoded path of a request, and what this API's {@link #router} says to it. */
     record Target(String path, Router.Match match) {}
 

@@ -43,9 +43,11 @@ import org.slf4j.LoggerFactory;
 public final class ApiServer implements Served {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
 
-    private static final int MAX_THREADS = 128;
-    private static final int MIN_THREADS = 4;
-    /** Bounds also the pool's queue: a connection has one task at a time. */
+    /** Threads for selectors, new connections and the completion of reads and writes; handlers run on {@link RequestWorkers}. */
+    private static final int MAX_IO_THREADS = 128;
+
+    private static final int MIN_IO_THREADS = 3;
+    /** Bounds also the I/O pool's queue: a connection has one task at a time. */
     private static final int MAX_CONNECTIONS = 2048;
 
     /** All long heads of requests together; each takes several times its length until it is answered. */
@@ -165,11 +167,14 @@ public final class ApiServer implements Served {
             throws IOException {
         HttpApi api = own.api();
         HttpSettings settings = api.settings();
-        Server server = server(api.name());
-        server.setRequestLog(own.requestLog());
+        String threadName = "pinion-api-server-" + api.name();
+        Server server = server(threadName + "-io");
+        RequestWorkers workers = new RequestWorkers(threadName, THREAD_IDLE_MILLIS);
+        server.addBean(workers);
         FirstRequestDeadline deadline =
                 new FirstRequestDeadline(settings.timeouts().readHeader());
-        SharedHandler handler = new SharedHandler(own, deadline);
+        SharedHandler handler = new SharedHandler(own, deadline, workers);
+        server.setRequestLog(handler);
         server.setHandler(handler);
         server.setErrorHandler(new PlainErrors(api.name(), own::isGoing));
         try {
@@ -187,14 +192,15 @@ public final class ApiServer implements Served {
         return new ApiServer(server, handler, listeners);
     }
 
-    private static Server server(String name) {
+    private static Server server(String threadName) {
         // Jetty's own queue starts the whole of Java's management for the width of a cache line
         QueuedThreadPool pool =
-                new QueuedThreadPool(MAX_THREADS, MIN_THREADS, THREAD_IDLE_MILLIS, new LinkedBlockingQueue<>());
-        pool.setName("pinion-api-server-" + name);
+                new QueuedThreadPool(MAX_IO_THREADS, MIN_IO_THREADS, THREAD_IDLE_MILLIS, new LinkedBlockingQueue<>());
+        pool.setName(threadName);
         pool.setDaemon(true);
         Server server =
                 new Server(pool, null, new ArrayByteBufferPool(-1, -1, -1, 64, POOLED_HEAP_BYTES, POOLED_DIRECT_BYTES));
+        server.setDynamic(false); // a dynamic server treats every handler as a blocking one
         server.setStopAtShutdown(false);
         server.setStopTimeout(0);
         server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
@@ -316,8 +322,8 @@ public final class ApiServer implements Served {
     private static void stop(Server server, String name) {
         try {
             server.stop();
-            if (server.getThreadPool() instanceof QueuedThreadPool pool && pool.isRunning()) {
-                pool.stop();
+            for (QueuedThreadPool pool : server.getBeans(QueuedThreadPool.class)) {
+                pool.stop(); // a server whose start failed may have left it running
             }
         } catch (Exception e) {
             LOG.warn("server of api={} did not stop cleanly: {}", name, e.toString());

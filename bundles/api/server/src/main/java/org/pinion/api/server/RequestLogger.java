@@ -27,12 +27,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.RequestLog;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.NanoTime;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.observations.Operation;
@@ -42,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One line per request in the common log format, to a file or to a logger at level info. Any thread. */
-final class RequestLogger implements RequestLog, AutoCloseable {
+final class RequestLogger implements AutoCloseable {
     /** Attribute of a request whose lines go to another logger than the server's. */
     static final String ATTRIBUTE = RequestLogger.class.getName();
 
@@ -97,10 +98,14 @@ final class RequestLogger implements RequestLog, AutoCloseable {
         }
     }
 
-    @Override
-    public void log(Request request, Response response) {
+    /**
+     * Notifies the listeners of a request that has ended, and logs it.
+     *
+     * @param output runs the write of the line, which can block
+     */
+    void log(Request request, Response response, Executor output) {
         if (request.getAttribute(ATTRIBUTE) instanceof RequestLogger other && !other.equals(this)) {
-            other.log(request, response);
+            other.log(request, response, output);
             return;
         }
         List<OperationListener> hear = listeners.get();
@@ -117,12 +122,13 @@ final class RequestLogger implements RequestLog, AutoCloseable {
                 + request.getConnectionMetaData().getHttpVersion().asString() + "\" " + response.getStatus() + ' '
                 + Response.getContentBytesWritten(response);
         if (file != null) {
-            append(file, line);
+            output.execute(() -> append(file, line));
         } else if (lines != null) {
             long ended = Request.getTimeStamp(request) + NanoTime.millisSince(request.getBeginNanoTime());
-            lines.add(request.getComponents().getScheduler(), ended, line);
+            Scheduler timers = request.getComponents().getScheduler();
+            output.execute(() -> lines.add(timers, ended, line));
         } else {
-            log.info(line);
+            output.execute(() -> log.info(line));
         }
     }
 

@@ -142,10 +142,11 @@ final class ResponseWriter implements AutoCloseable {
 
     private CompletableFuture<Void> send(boolean last, ByteBuffer data) {
         CompletableFuture<Void> done = new CompletableFuture<>();
+        // blocking: completing the future runs the handler's continuation, which must stay off the selector
         response.write(
                 last,
                 data,
-                Callback.from(InvocationType.EITHER, () -> done.complete(null), done::completeExceptionally));
+                Callback.from(InvocationType.BLOCKING, () -> done.complete(null), done::completeExceptionally));
         return done;
     }
 

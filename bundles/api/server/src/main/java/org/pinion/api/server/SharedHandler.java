@@ -17,20 +17,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.RequestLog;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.http.HeaderValue.Percent;
+import org.pinion.spi.http.NonBlockingHandler;
+import org.pinion.spi.http.Route;
 
 /**
  * Gives each request to the API that it is for: the server's own, which is reached at all of its addresses, or a guest at
  * the address that the request came to. Any thread.
+ *
+ * <p>Jetty calls this handler on the selector thread. Only a {@link NonBlockingHandler} is started there; every other request
+ * goes to the {@link RequestWorkers}, or gets 503 if their queue is full.
  */
-final class SharedHandler extends Handler.Abstract {
+final class SharedHandler extends Handler.Abstract.NonBlocking implements RequestLog {
+    /** Attribute of a request: the thread that completed it, if that thread may block. */
+    private static final String COMPLETED_BY = SharedHandler.class.getName() + ".completedBy";
+
     private final ApiHandler own;
+    private final RequestWorkers workers;
     private final FirstRequestDeadline deadline;
     private volatile List<Guest> guests = List.of();
 
@@ -41,8 +52,9 @@ final class SharedHandler extends Handler.Abstract {
         }
     }
 
-    SharedHandler(ApiHandler own, FirstRequestDeadline deadline) {
+    SharedHandler(ApiHandler own, FirstRequestDeadline deadline, RequestWorkers workers) {
         this.own = own;
+        this.workers = workers;
         this.deadline = deadline;
     }
 
@@ -69,37 +81,81 @@ final class SharedHandler extends Handler.Abstract {
         deadline.arrived(request.getConnectionMetaData().getConnection().getEndPoint());
         // Go's idle timeout counts between requests only
         request.addIdleTimeoutListener(timeout -> false);
-        if (Resumption.isUnderWay()) {
-            request.getComponents().getExecutor().execute(() -> passOnLater(request, response, callback));
+        Completion completion = new Completion(request, callback);
+        String raw = request.getHttpURI().getPath();
+        String path = raw == null ? "/" : Percent.decode(raw, false);
+        if (path == null) {
+            dispatch(response, completion, () -> own.handle(request, response, completion, null));
+            return true;
+        }
+        String method = request.getMethod().toUpperCase(Locale.ROOT);
+        Router.Match ours = own.router().find(method, path);
+        ApiHandler api = ours.route() != null || guests.isEmpty() ? own : find(request, path);
+        if (api != own) {
+            request.setAttribute(RequestLogger.ATTRIBUTE, api.requestLog());
+        }
+        Router.Match match = api == own ? ours : api.router().find(method, path);
+        Route route = match.route();
+        if (route != null && route.handler() instanceof NonBlockingHandler handler && api.isOpen(route)) {
+            Route start = new Route(route.name(), route.method(), route.path(), route.access(), handler::start);
+            ApiHandler.Target target = new ApiHandler.Target(path, new Router.Match(start, match.variables(), false));
+            completion.selector = Thread.currentThread();
+            api.handle(request, response, completion, target);
         } else {
-            passOn(request, response, callback);
+            ApiHandler.Target target = new ApiHandler.Target(path, match);
+            dispatch(response, completion, () -> api.handle(request, response, completion, target));
         }
         return true;
     }
 
-    private void passOnLater(Request request, Response response, Callback callback) {
-        try {
-            passOn(request, response, callback);
-        } catch (RuntimeException e) {
-            callback.failed(e);
+    private void dispatch(Response response, Completion completion, Runnable handling) {
+        boolean queued = workers.offer(() -> {
+            try {
+                handling.run();
+            } catch (RuntimeException | Error e) {
+                completion.failed(e);
+            }
+        });
+        if (!queued) {
+            Response.writeError(
+                    completion.request, response, completion.getCallback(), HttpStatus.SERVICE_UNAVAILABLE_503);
         }
     }
 
-    private void passOn(Request request, Response response, Callback callback) {
-        String raw = request.getHttpURI().getPath();
-        String path = raw == null ? "/" : Percent.decode(raw, false);
-        if (path == null) {
-            own.handle(request, response, callback, null);
-            return;
+    /**
+     * Jetty may call this on the selector, and writing a log line can block. So a worker writes the line, unless this is the
+     * thread that completed the request. A line that does not fit into the workers' queue is dropped.
+     */
+    @Override
+    public void log(Request request, Response response) {
+        boolean mayBlock = Thread.currentThread().equals(request.getAttribute(COMPLETED_BY));
+        own.requestLog().log(request, response, mayBlock ? Runnable::run : workers::offer);
+    }
+
+    /** The callback of a request. It is a blocking one, so a write that ends in it is not completed on the selector. */
+    private static final class Completion extends Callback.Nested {
+        private final Request request;
+
+        /** The thread that started a non-blocking handler; null if a worker has the request. */
+        private volatile @Nullable Thread selector;
+
+        Completion(Request request, Callback callback) {
+            super(callback);
+            this.request = request;
         }
-        String method = request.getMethod().toUpperCase(Locale.ROOT);
-        Router.Match match = own.router().find(method, path);
-        ApiHandler api = match.route() != null || guests.isEmpty() ? own : find(request, path);
-        if (api != own) {
-            request.setAttribute(RequestLogger.ATTRIBUTE, api.requestLog());
-            match = api.router().find(method, path);
+
+        @Override
+        public void succeeded() {
+            if (!Thread.currentThread().equals(selector)) {
+                request.setAttribute(COMPLETED_BY, Thread.currentThread());
+            }
+            super.succeeded();
         }
-        api.handle(request, response, callback, new ApiHandler.Target(path, match));
+
+        @Override
+        public InvocationType getInvocationType() {
+            return InvocationType.BLOCKING;
+        }
     }
 
     private ApiHandler find(Request request, String path) {

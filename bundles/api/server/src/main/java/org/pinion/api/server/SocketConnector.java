@@ -41,8 +41,6 @@ import org.slf4j.LoggerFactory;
 final class SocketConnector extends AbstractConnector {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final long TURN_MILLIS = 2000;
-    /** With so few, short requests are done no sooner on several threads. */
-    private static final boolean FEW_PROCESSORS = Runtime.getRuntime().availableProcessors() < 4;
 
     private final OpenSocket listener;
     private final @Nullable LongHeads heads;
@@ -50,11 +48,10 @@ final class SocketConnector extends AbstractConnector {
     private volatile @Nullable Closeable accepting;
 
     SocketConnector(Server server, OpenSocket listener, @Nullable LongHeads heads, ConnectionFactory... factories) {
-        super(server, new Resumption(server.getThreadPool()), null, null, 0, factories);
+        super(server, null, null, null, 0, factories);
         this.listener = listener;
         this.heads = heads;
-        this.selectors =
-                new Selectors(new Relief(server.getThreadPool(), getScheduler(), System::nanoTime, FEW_PROCESSORS));
+        this.selectors = new Selectors();
         installBean(selectors, true);
     }
 
@@ -111,11 +108,8 @@ final class SocketConnector extends AbstractConnector {
     }
 
     private final class Selectors extends SelectorManager {
-        private final Relief relief;
-
-        Selectors(Relief relief) {
-            super(relief, SocketConnector.this.getScheduler(), 1);
-            this.relief = relief;
+        Selectors() {
+            super(SocketConnector.this.getExecutor(), SocketConnector.this.getScheduler(), 1);
         }
 
         @Override
@@ -135,7 +129,7 @@ final class SocketConnector extends AbstractConnector {
         @Override
         protected EndPoint newEndPoint(SelectableChannel channel, ManagedSelector selector, SelectionKey key) {
             WatchedEndPoint endPoint =
-                    new WatchedEndPoint((SocketChannel) channel, selector, key, getScheduler(), relief);
+                    new WatchedEndPoint((SocketChannel) channel, selector, key, getScheduler(), getExecutor());
             endPoint.setIdleTimeout(getIdleTimeout());
             endPoint.count(heads);
             return endPoint;

@@ -24,25 +24,29 @@ import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that can be watched for its end while a request is answered. Jetty reads no more than a request, so it does not
- * see that a client has gone. Here one buffer is read ahead and given to whoever reads next.
+ * A socket that can detect a client's disconnect while a request is being answered. Jetty does not read between the end of a
+ * request and the end of its response, so this end point reads one buffer ahead and gives it to the next reader.
+ *
+ * <p>The watcher and the connection share one socket and one fill interest. Every read and every registration therefore happens
+ * under the lock, which keeps the bytes in order; neither of them blocks. Any thread.
  */
-final class WatchedEndPoint extends ArmedEndPoint {
+class WatchedEndPoint extends SocketChannelEndPoint {
     private static final int AHEAD_BYTES = 4096;
 
     private static final ByteBuffer FULL = BufferUtil.toBuffer(
             "HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
 
     private final Executor executor;
-    private final Relief.Client client;
     private final Object lock = new Object();
     /** What was read ahead; empty = nothing. */
     private ByteBuffer ahead = BufferUtil.EMPTY_BUFFER;
@@ -63,16 +67,9 @@ final class WatchedEndPoint extends ArmedEndPoint {
     private volatile LongHeads.@Nullable Head head;
 
     WatchedEndPoint(
-            SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler, Relief relief) {
+            SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler, Executor executor) {
         super(channel, selector, key, scheduler);
-        executor = relief;
-        client = relief.new Client();
-    }
-
-    @Override
-    public @Nullable Runnable onSelected() {
-        Runnable task = super.onSelected();
-        return task == null ? null : client.selected(task);
+        this.executor = executor;
     }
 
     /** The socket under a request; null if there is none of this kind. */
@@ -155,16 +152,15 @@ final class WatchedEndPoint extends ArmedEndPoint {
             if (watching || ended || ahead.hasRemaining() || super.isFillInterested()) {
                 return;
             }
-            watching = true;
+            awaitBytes();
         }
-        awaitBytes();
     }
 
+    /** The callback is a blocking one, so Jetty runs it and the task of {@link #watch} off the selector. */
     private void awaitBytes() {
-        if (!super.tryFillInterested(Callback.from(this::readable, this::failed))) {
-            synchronized (lock) {
-                watching = false;
-            }
+        watching = true; // first, because a registration that fails calls back at once
+        if (!super.tryFillInterested(Callback.from(InvocationType.BLOCKING, this::readable, this::failed))) {
+            watching = false;
         }
     }
 
@@ -178,8 +174,8 @@ final class WatchedEndPoint extends ArmedEndPoint {
     private void readable() {
         Callback next;
         Runnable task = null;
-        boolean inVain = false;
         synchronized (lock) {
+            watching = false;
             next = reader;
             reader = null;
             if (next == null) {
@@ -187,13 +183,10 @@ final class WatchedEndPoint extends ArmedEndPoint {
                 if (ended) {
                     task = gone;
                     gone = null;
+                } else if (!ahead.hasRemaining()) {
+                    awaitBytes(); // the connection has already read the bytes that the selector reported
                 }
-                inVain = !ended && !ahead.hasRemaining(); // the selector saw bytes of the request itself
             }
-            watching = inVain;
-        }
-        if (inVain) {
-            awaitBytes();
         }
         if (next != null) {
             next.succeeded();
@@ -233,19 +226,14 @@ final class WatchedEndPoint extends ArmedEndPoint {
 
     @Override
     public int fill(ByteBuffer buffer) throws IOException {
+        int size;
         synchronized (lock) {
             if (ahead.hasRemaining()) {
-                int size = BufferUtil.append(buffer, ahead);
-                return size;
-            }
-            if (ended) {
-                return -1;
+                size = BufferUtil.append(buffer, ahead);
+            } else {
+                size = ended ? -1 : super.fill(buffer);
             }
         }
-        if (Resumption.isUnderWay() && !isInputShutdown()) {
-            return 0;
-        }
-        int size = super.fill(buffer);
         LongHeads.Head counted = head;
         if (size > 0 && counted != null && !counted.read(size)) {
             if (!(getConnection() instanceof SslConnection)) {
@@ -284,7 +272,7 @@ final class WatchedEndPoint extends ArmedEndPoint {
                 executor.execute(callback::succeeded);
                 return true;
             }
+            return super.tryFillInterested(callback);
         }
-        return super.tryFillInterested(callback);
     }
 }

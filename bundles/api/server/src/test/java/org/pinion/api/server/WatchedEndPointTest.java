@@ -13,42 +13,101 @@
  */
 package org.pinion.api.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.eclipse.jetty.util.thread.Scheduler;
+import java.util.concurrent.atomic.AtomicReference;
+import org.eclipse.jetty.util.BufferUtil;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The test is the selector. */
+@Timeout(30)
 class WatchedEndPointTest {
+    private final Selector selector = Selector.open();
+    private final ServerSocketChannel listener =
+            ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    private final SocketChannel client = SocketChannel.open(listener.getLocalAddress());
+    private final SocketChannel socket = listener.accept();
+    private final SelectionKey key = socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+
+    /** Runs once, inside the next read and just before it reaches the socket. */
+    private final AtomicReference<Runnable> beforeRead = new AtomicReference<>(() -> {});
+
+    private final WatchedEndPoint endPoint =
+            new WatchedEndPoint(socket, null, key, new HandDrivenTimers(), Runnable::run) {
+                @Override
+                public SocketChannel getChannel() {
+                    beforeRead.getAndSet(() -> {}).run();
+                    return super.getChannel();
+                }
+            };
+
+    WatchedEndPointTest() throws IOException {}
+
+    @AfterEach
+    void close() throws IOException {
+        socket.close();
+        client.close();
+        listener.close();
+        selector.close();
+    }
+
     @Test
     void theEndOfAClientIsSeenAlsoAfterAFalseAlarm() throws IOException {
-        try (Selector selector = Selector.open();
-                ServerSocketChannel listener =
-                        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-                SocketChannel client = SocketChannel.open(listener.getLocalAddress());
-                SocketChannel socket = listener.accept()) {
-            SelectionKey key = socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-            Scheduler timers = new HandDrivenTimers();
-            WatchedEndPoint endPoint =
-                    new WatchedEndPoint(socket, null, key, timers, new Relief(Runnable::run, timers, () -> 0, true));
-            AtomicBoolean gone = new AtomicBoolean();
-            endPoint.watch(() -> gone.set(true));
+        AtomicBoolean gone = new AtomicBoolean();
+        endPoint.watch(() -> gone.set(true));
 
-            endPoint.getFillInterest().fillable();
-            assertThat(gone).isFalse();
+        endPoint.getFillInterest().fillable();
+        assertThat(gone).isFalse();
 
-            client.shutdownOutput();
+        client.shutdownOutput();
+        assertThat(selector.select(20_000)).isOne();
+        endPoint.getFillInterest().fillable();
+        assertThat(gone).isTrue();
+    }
+
+    @Test
+    void bytesStayInOrderWhenTheWatcherWakesDuringARead() throws Exception {
+        Thread watcher = new Thread(() -> endPoint.getFillInterest().fillable());
+        endPoint.watch(() -> {});
+        send("first ");
+        beforeRead.set(() -> {
+            watcher.start();
+            while (watcher.isAlive() && watcher.getState() != Thread.State.BLOCKED) {
+                Thread.onSpinWait();
+            }
+            send("second");
+        });
+
+        ByteBuffer received = BufferUtil.allocate(64);
+        while (received.remaining() < "first second".length()) {
+            endPoint.fill(received);
+        }
+        watcher.join();
+
+        assertThat(watcher.getState()).isEqualTo(Thread.State.TERMINATED);
+        assertThat(BufferUtil.toString(received)).isEqualTo("first second");
+    }
+
+    /** Returns when the server's socket is readable. */
+    private void send(String text) {
+        try {
+            client.write(US_ASCII.encode(text));
+            selector.selectedKeys().clear();
             assertThat(selector.select(20_000)).isOne();
-            endPoint.getFillInterest().fillable();
-            assertThat(gone).isTrue();
+        } catch (IOException e) {
+            throw new AssertionError(e);
         }
     }
 }
