@@ -103,9 +103,9 @@ final class ConsensusSections {
                     atLeast("election_timeout", "1s", "5ms", "ElectionTimeout is too low")
                             .about("up to so much later, by chance"),
                     atLeast("commit_timeout", "50ms", "1ms", "CommitTimeout is too low")
-                            .about("kept for the reference: followers hear of a commit at once"),
+                            .about("kept for the reference: followers learn a commit within 50 ms"),
                     integer("max_append_entries", 64)
-                            .about("entries in one message")
+                            .about("most log entries in one request to a follower")
                             .zeroIsDefaultToo()
                             .positive("MaxAppendEntries must be positive")
                             .must(value -> (Long) value <= 1024, "at most 1024", "MaxAppendEntries is too large"),

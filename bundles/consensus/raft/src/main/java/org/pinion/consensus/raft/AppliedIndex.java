@@ -37,10 +37,6 @@ final class AppliedIndex {
         return waiting.computeIfAbsent(index, one -> new CompletableFuture<>());
     }
 
-    synchronized boolean isAwaited() {
-        return !waiting.isEmpty();
-    }
-
     void advance(long index) {
         List<CompletableFuture<Void>> done = new ArrayList<>();
         synchronized (this) {

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -56,8 +55,6 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
 
     private final Transport transport;
     private final Duration timeout;
-    private final LongSupplier nanos;
-    private final Pace pace = new Pace();
     private final Map<PeerId, Appender> appenders = new ConcurrentHashMap<>();
 
     /**
@@ -65,8 +62,7 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
      *
      * @param timeout of one call; a leader says nothing else to that follower meanwhile
      */
-    HostRpc(Transport transport, Duration timeout, LongSupplier nanos) {
-        this.nanos = nanos;
+    HostRpc(Transport transport, Duration timeout) {
         this.transport = transport;
         this.timeout = timeout;
     }
@@ -125,7 +121,7 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        Appender appender = new Appender(server, state, follower, pace, nanos);
+        Appender appender = new Appender(server, state, follower);
         appenders.put(Engine.peer(follower.getId()), appender);
         return appender;
     }
@@ -146,14 +142,6 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
         });
     }
 
-    /** A follower passed a write on: it gets entries without a rest. */
-    void writes(PeerId follower) {
-        Appender appender = appenders.get(follower);
-        if (appender != null) {
-            appender.writes();
-        }
-    }
-
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         return RequestVoteReplyProto.parseFrom(ask(Question.VOTE, request.getServerRequest(), request));
@@ -161,6 +149,10 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+        Appender appender = appenders.get(recipient(request.getServerRequest()));
+        if (appender != null) {
+            appender.sending(request.getLeaderCommit());
+        }
         return AppendEntriesReplyProto.parseFrom(ask(Question.APPEND, request.getServerRequest(), request));
     }
 
@@ -175,9 +167,13 @@ final class HostRpc implements ServerFactory, RaftServerRpc {
         return StartLeaderElectionReplyProto.parseFrom(ask(Question.ELECTION, request.getServerRequest(), request));
     }
 
+    private static PeerId recipient(RaftRpcRequestProto head) {
+        return PeerId.parse(head.getReplyId().toStringUtf8());
+    }
+
     private byte[] ask(Question question, RaftRpcRequestProto head, AbstractMessageLite<?, ?> request)
             throws IOException {
-        PeerId peer = PeerId.parse(head.getReplyId().toStringUtf8());
+        PeerId peer = recipient(head);
         CompletableFuture<byte[]> answer = transport.ask(peer, question, request.toByteArray(), timeout);
         try {
             return (question == Question.SNAPSHOT ? failSlowly(answer) : answer).get();

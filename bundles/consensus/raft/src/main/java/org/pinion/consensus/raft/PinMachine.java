@@ -78,9 +78,6 @@ final class PinMachine extends BaseStateMachine {
         /** Somebody else leads, or the same in another term. */
         void leaderChanged();
 
-        /** An entry that no caller of this peer waits for is between two short steps. */
-        void unhurried(long index);
-
         /** What was agreed cannot be written here; told again and again until it can. */
         void stuck();
 
@@ -258,7 +255,6 @@ final class PinMachine extends BaseStateMachine {
     }
 
     private void apply(List<Change> changes, TermIndex entry, boolean ends, Removals removals) {
-        step(entry);
         boolean room = changes.stream().allMatch(change -> change.value() == null);
         WriteBatch batch = new WriteBatch(room ? Purpose.MAKING_ROOM : Purpose.RECORDS);
         List<PinChange> done = new ArrayList<>(changes.size());
@@ -279,14 +275,7 @@ final class PinMachine extends BaseStateMachine {
         if (ends) {
             Storage.applied(batch, entry);
         }
-        step(entry);
         write(batch, done);
-    }
-
-    private void step(TermIndex entry) {
-        if (!applied.isAwaited()) {
-            observer.unhurried(entry.getIndex());
-        }
     }
 
     /**

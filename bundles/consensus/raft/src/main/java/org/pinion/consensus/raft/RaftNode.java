@@ -46,9 +46,6 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     /** How late other peers may hear of a change when no other one follows: a message for each costs as much as a change. */
     private static final Duration NEWS = Duration.ofMillis(50);
 
-    /** Agreed entries that may wait for the pin set while other threads go first; about as many as one {@link #NEWS} brings. */
-    private static final int MOST_BEHIND = 32;
-
     private static final Duration MOST_TO_END = Duration.ofSeconds(8);
 
     private static final Duration RELEASE_PAUSE = Duration.ofMillis(2);
@@ -96,7 +93,7 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
             DataFolder.Start start = join ? folder.join(storage) : folder.open(storage, List.copyOf(founders), this);
-            rpc = new HostRpc(transport, settings.networkTimeout(), executors::nanoTime);
+            rpc = new HostRpc(transport, settings.networkTimeout());
             machine = new PinMachine(storage, !start.founders().isEmpty(), this);
             engine = Engine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
@@ -135,7 +132,6 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
                 Change.decode(ByteBuffer.wrap(entry)); // what cannot be read must not get into the log
-                rpc.writes(asking);
                 yield engine.agree(client, number, entry).thenApply(index -> {
                     rpc.tellCommit(asking); // which waits until it is in its pin set
                     tellOthersSoon();
@@ -168,14 +164,6 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     public void leaderChanged() {
         if (started) {
             lane.executeAlways(redirects::look); // the engine holds its locks
-        }
-    }
-
-    /** The leader's clients wait for the next entry to be on this peer's disk, not for the last one to be in its pin set. */
-    @Override
-    public void unhurried(long index) {
-        if (started && !engine.leads() && engine.committed() - index < MOST_BEHIND) {
-            executors.giveWay();
         }
     }
 

@@ -21,7 +21,7 @@ import org.pinion.spi.config.SectionValues;
 
 /**
  * The section {@code consensus.raft}. Its {@code commit_timeout}, {@code snapshot_interval} and {@code leader_lease_timeout}
- * have no counterpart here: followers hear of a commit at once, a snapshot costs no more than a sync, and a leader steps down
+ * have no counterpart here: followers learn a commit within 50 ms, a snapshot costs no more than a sync, and a leader steps down
  * when it has not heard of a majority for {@link #heartbeatTimeout} and {@link #electionTimeout} together.
  *
  * @param dataFolder where the log is; empty = {@code raft} in the peer's folder

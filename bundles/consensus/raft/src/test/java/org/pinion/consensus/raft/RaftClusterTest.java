@@ -52,16 +52,6 @@ class RaftClusterTest {
     }
 
     @Test
-    void aFollowerLetsOtherThreadsGoFirstWhileItAppliesAndALeaderDoesNot() {
-        TestPeer leader = cluster.start("a");
-        TestPeer follower = cluster.start("b");
-        pin(leader, 1);
-        awaitPins(follower, 1);
-        assertThat(follower.gaveWay()).isPositive();
-        assertThat(leader.gaveWay()).isZero();
-    }
-
-    @Test
     void anyPeerWritesAndChangesTheMembers() {
         TestPeer first = cluster.start("a");
         TestPeer second = cluster.start("b");

@@ -15,14 +15,12 @@ package org.pinion.consensus.raft;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.pinion.config.TestSection;
 import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.exec.ExecutorsComponent;
@@ -43,7 +41,6 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -64,7 +61,6 @@ final class TestPeer implements AutoCloseable {
     private final RaftConsensus consensus;
     private final Path folder;
     private volatile Runnable beforeWrite = () -> {};
-    private final AtomicInteger gaveWay = new AtomicInteger();
     private boolean closed;
 
     /** {@code joins} is what {@code --bootstrap} would say; it knows where the {@code others} are from its start on. */
@@ -93,7 +89,7 @@ final class TestPeer implements AutoCloseable {
         consensus = new RaftConsensus(
                 services.context(),
                 host,
-                counting(),
+                executors,
                 PeerId.of(key),
                 folder,
                 Settings.of(TestSection.of("consensus.raft", all)));
@@ -109,21 +105,6 @@ final class TestPeer implements AutoCloseable {
         services.put(PinStateWriter.class, pins);
         services.put(PinCodec.class, new ProtobufPinCodec());
         services.put(ClusterConfig.class, () -> settings(joins));
-    }
-
-    private Executors counting() {
-        return (Executors) Proxy.newProxyInstance(
-                Executors.class.getClassLoader(), new Class<?>[] {Executors.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("giveWay")) {
-                        gaveWay.incrementAndGet();
-                    }
-                    return method.invoke(executors, arguments);
-                });
-    }
-
-    /** How often it has let other threads go first. */
-    int gaveWay() {
-        return gaveWay.get();
     }
 
     private static ClusterSettings settings(List<PeerId> joins) {
