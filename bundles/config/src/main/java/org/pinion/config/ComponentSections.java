@@ -338,7 +338,14 @@ final class ComponentSections {
             integer("priority_pin_max_retries", 5)
                     .about("pins that were tried more often go behind the others")
                     .zeroIsDefaultToo()
-                    .positive(name + ".priority_pin_max_retries is too low")
+                    .positive(name + ".priority_pin_max_retries is too low"),
+            integer("pin_throttle_rate", 0)
+                    .about(
+                            "pins that start per second while the pin set changes more than 50 times a second, which gives"
+                                    + " faster acknowledgements and later pins; 0: no limit")
+                    .unlessDefault()
+                    .notNegative(name + ".pin_throttle_rate is too low")
+                    .must(value -> (Long) value <= 1000000, "at most 1000000", name + ".pin_throttle_rate is too high")
         };
     }
 

@@ -91,6 +91,7 @@ class PeerConfigurationTest {
                                 "max.pin.queue.size", 1000000L,
                                 "priority.pin.max.age", "24h0m0s",
                                 "priority.pin.max.retries", 5L,
+                                "pin.throttle.rate", 0L,
                                 "pinion.section", "pin_tracker.stateless")));
         assertThat(framework.configurations().toString()).doesNotContain("abab", "c0ffee");
         assertThat(framework.stopped()).isFalse();

@@ -73,12 +73,6 @@ public final class ExecutorsComponent implements Executors, Workloads, AutoClose
     }
 
     @Override
-    @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it; a lowered priority could not be raised again
-    public void giveWay() {
-        Thread.yield();
-    }
-
-    @Override
     public double processorLoad() {
         try {
             return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

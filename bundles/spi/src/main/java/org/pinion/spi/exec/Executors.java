@@ -65,9 +65,10 @@ public interface Executors {
     }
 
     /**
-     * Offers this thread's processor to threads that wait for one; returns at once if none does. For the short steps of work
-     * that nobody waits for. A hint, which may do nothing; on a busy machine it can take milliseconds, so work that falls
-     * behind does without.
+     * Does nothing.
+     *
+     * @deprecated Yielding gives other threads no reliable priority. Limit the rate of background work instead.
      */
+    @Deprecated
     default void giveWay() {}
 }

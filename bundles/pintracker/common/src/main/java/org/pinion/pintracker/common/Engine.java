@@ -114,12 +114,12 @@ final class Engine {
         workLeft = means.workLeft;
         state = means.state;
         ipfs = means.ipfs;
-        Rush rush = new Rush(executors::processorLoad, executors.nanoTime());
+        PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new Intake(
                 log,
                 lane,
                 (pin, gone) -> {
-                    rush.changed(executors.nanoTime());
+                    throttle.changed(executors.nanoTime());
                     take(pin, gone);
                 },
                 () -> {
@@ -127,7 +127,7 @@ final class Engine {
                         means.changesMissed.run();
                     }
                 },
-                new Intake.Hurry(() -> rush.isOn(executors.nanoTime()), executors::giveWay));
+                () -> throttle.isActive(executors.nanoTime()));
         results = new Results(log, rows, means.listener, intake::missed);
         this.settings = settings;
         operations = new Operations(() -> this.settings);
@@ -163,7 +163,7 @@ final class Engine {
                 results,
                 () -> this.settings,
                 ipfs::now,
-                waited -> rush.admits(waited, executors.nanoTime()),
+                waited -> throttle.tryAcquire(waited, executors.nanoTime()),
                 this::pin,
                 intake::missed,
                 this::dispatch));

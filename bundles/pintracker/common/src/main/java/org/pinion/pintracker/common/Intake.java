@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 
 /**
  * Changes of the pin set on their way into the tracker's lane, in order. One task of the lane takes up all that came by
- * its turn; in a {@link Rush} the lane is not woken for each. Of those that do not fit only "something changed" is remembered. Any thread offers.
+ * its turn; while the {@link PinThrottle} is active, the lane is not woken for each. Of those that do not fit only "something changed" is remembered. Any thread offers.
  */
 final class Intake {
     /** Changes that wait at most. */
@@ -39,9 +39,6 @@ final class Intake {
     /** So many are worth a turn at once. */
     private static final int ENOUGH = 1024;
 
-    /** In a rush other threads go first after so many changes, about a tenth of a millisecond. */
-    private static final int STEP = 16;
-
     /** For a lane that is busy with something else. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -49,7 +46,7 @@ final class Intake {
     private final Lane lane;
     private final Taker taker;
     private final Runnable changesMissed;
-    private final Hurry hurry;
+    private final BooleanSupplier throttled;
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean planned = new AtomicBoolean();
@@ -70,17 +67,9 @@ final class Intake {
         void take(Pin pin, boolean gone);
     }
 
-    /**
-     * Whether others are in more of a hurry.
-     *
-     * @param isOn whether there is a {@link Rush}
-     * @param giveWay lets other threads go first
-     */
-    record Hurry(BooleanSupplier isOn, Runnable giveWay) {}
-
     /** {@code changesMissed} is called when changes did not fit, or could not be taken up, and have to be looked up. */
-    Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed, Hurry hurry) {
-        this.hurry = hurry;
+    Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed, BooleanSupplier throttled) {
+        this.throttled = throttled;
         this.log = log;
         this.lane = lane;
         this.taker = taker;
@@ -122,7 +111,7 @@ final class Intake {
         }
         try {
             lane.execute(() -> {
-                takeAll(false);
+                takeAll();
                 done.complete(null);
             });
         } catch (RejectedExecutionException fullOrClosed) {
@@ -133,25 +122,21 @@ final class Intake {
 
     private void drain() {
         nextTurn.cancel();
-        boolean rush = hurry.isOn.getAsBoolean();
-        if (rush) {
-            nextTurn = lane.schedule(Rush.STEP, this::drain);
+        if (throttled.getAsBoolean()) {
+            nextTurn = lane.schedule(PinThrottle.INTERVAL, this::drain);
         } else {
             planned.set(false); // what comes from now on may need another turn
         }
-        takeAll(rush);
+        takeAll();
     }
 
-    private void takeAll(boolean givingWay) {
+    private void takeAll() {
         for (int left = waiting.get(); left > 0; left--) {
             Change change = changes.poll();
             if (change == null) {
                 return; // counted, not there yet: whoever adds it plans the next turn
             }
             take(change);
-            if (givingWay && left % STEP == 0 && waiting.get() < ENOUGH) {
-                hurry.giveWay.run();
-            }
         }
     }
 

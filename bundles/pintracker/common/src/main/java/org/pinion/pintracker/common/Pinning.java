@@ -47,7 +47,7 @@ final class Pinning {
      * @param results tells of statuses
      * @param settings how many pins run at once
      * @param ipfs the IPFS node, or null while it is away
-     * @param admits whether a pin may begin, by the longest wait of all; see {@link Rush}
+     * @param admits whether a pin may begin, by the longest wait of all; see {@link PinThrottle}
      * @param begin runs a pin on the node
      * @param unread called when the pin set went while a pin was to begin
      * @param dispatch begins what may begin
@@ -88,7 +88,7 @@ final class Pinning {
                 turn != null;
                 turn = places.next(operations, most, now.toEpochMilli())) {
             if (!isAdmitted()) {
-                plan(Rush.STEP);
+                plan(PinThrottle.INTERVAL);
                 break;
             }
             Operation last = turn.givesWay();

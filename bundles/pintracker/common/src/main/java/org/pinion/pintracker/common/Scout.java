@@ -46,7 +46,7 @@ final class Scout {
     private final BooleanSupplier admitted;
     private int asked;
 
-    /** {@code found} is called when a pin may go first now; {@code admitted} says whether a question may leave, see {@link Rush}. */
+    /** {@code found} is called when a pin may go first now; {@code admitted} says whether a question may leave, see {@link PinThrottle}. */
     Scout(
             Lane lane,
             InstantSource clock,

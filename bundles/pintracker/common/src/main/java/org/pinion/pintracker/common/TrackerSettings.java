@@ -27,9 +27,14 @@ import org.pinion.spi.config.SectionValues;
  * @param concurrentPins pins that run at once
  * @param priorityPinMaxAge pins older than this go behind younger ones
  * @param priorityPinMaxRetries pins that were tried more often go behind the others
+ * @param pinThrottleRate pins that start per second during a burst of changes to the pin set; 0 = no limit
  */
 public record TrackerSettings(
-        int maxPinQueueSize, int concurrentPins, Duration priorityPinMaxAge, int priorityPinMaxRetries) {
+        int maxPinQueueSize,
+        int concurrentPins,
+        Duration priorityPinMaxAge,
+        int priorityPinMaxRetries,
+        int pinThrottleRate) {
     /** What a section may ask for; bounds what waits in the tracker's lane. */
     public static final int MOST_CONCURRENT_PINS = 10_000;
     /** What counts where a section says nothing. */
@@ -50,6 +55,16 @@ public record TrackerSettings(
                             + concurrentPins + ", priority_pin_max_age " + GoDuration.format(priorityPinMaxAge)
                             + ", priority_pin_max_retries " + priorityPinMaxRetries);
         }
+        if (pinThrottleRate < 0) {
+            throw new IllegalArgumentException(
+                    "pin_throttle_rate is " + pinThrottleRate + "; set it to a positive rate, or to 0 for no limit");
+        }
+    }
+
+    /** Settings without a throttle. */
+    public TrackerSettings(
+            int maxPinQueueSize, int concurrentPins, Duration priorityPinMaxAge, int priorityPinMaxRetries) {
+        this(maxPinQueueSize, concurrentPins, priorityPinMaxAge, priorityPinMaxRetries, 0);
     }
 
     /**
@@ -59,10 +74,16 @@ public record TrackerSettings(
      */
     public static TrackerSettings of(Map<String, Object> properties, String section) {
         Map<String, Object> complete = new HashMap<>(Map.of(
-                "max.pin.queue.size", DEFAULT.maxPinQueueSize,
-                "concurrent.pins", DEFAULT.concurrentPins,
-                "priority.pin.max.age", GoDuration.format(DEFAULT.priorityPinMaxAge),
-                "priority.pin.max.retries", DEFAULT.priorityPinMaxRetries));
+                "max.pin.queue.size",
+                DEFAULT.maxPinQueueSize,
+                "concurrent.pins",
+                DEFAULT.concurrentPins,
+                "priority.pin.max.age",
+                GoDuration.format(DEFAULT.priorityPinMaxAge),
+                "priority.pin.max.retries",
+                DEFAULT.priorityPinMaxRetries,
+                "pin.throttle.rate",
+                DEFAULT.pinThrottleRate));
         properties.forEach((key, value) -> {
             if (!value.toString().equals("0")) {
                 complete.put(key, value);
@@ -74,7 +95,8 @@ public record TrackerSettings(
                     values.count("max_pin_queue_size"),
                     values.count("concurrent_pins"),
                     values.duration("priority_pin_max_age"),
-                    values.count("priority_pin_max_retries"));
+                    values.count("priority_pin_max_retries"),
+                    values.count("pin_throttle_rate"));
         } catch (IllegalArgumentException | ClusterException e) {
             throw new IllegalArgumentException(section + ": " + e.getMessage(), e);
         }

@@ -35,8 +35,7 @@ class IntakeTest {
             executors.lane("test", 1),
             this::take,
             () -> seen.add("missed"),
-            new Intake.Hurry(() -> this.rush, () -> seen.add("way")));
-    private boolean rush;
+            () -> false);
 
     private void take(Pin pin, boolean gone) {
         int number = number(pin.cid());
@@ -60,23 +59,6 @@ class IntakeTest {
         intake.offer(everywhere(1), true);
         executors.runOne();
         assertThat(seen).containsExactly("1+", "2-", "1-");
-    }
-
-    @Test
-    void othersGoFirstOnlyInARushAndWhileFewChangesWait() {
-        assertThat(timesGivenWay(64)).isZero();
-        rush = true;
-        assertThat(timesGivenWay(64)).isEqualTo(4);
-        assertThat(timesGivenWay(8_000)).isEqualTo(1024 / 16);
-        assertThat(seen.indexOf("way")).isGreaterThan(8_000 - 1024);
-    }
-
-    private long timesGivenWay(int changes) {
-        seen.clear();
-        executors.pause();
-        IntStream.range(100, 100 + changes).forEach(number -> intake.offer(everywhere(number), false));
-        executors.run();
-        return seen.stream().filter("way"::equals).count();
     }
 
     @Test

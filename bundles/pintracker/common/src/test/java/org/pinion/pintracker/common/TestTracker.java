@@ -28,6 +28,10 @@ final class TestTracker extends AbstractTracker {
                 world.secrets);
     }
 
+    void reconfigure(TrackerSettings changed) {
+        settings(changed);
+    }
+
     @Override
     public CompletionStage<PinInfo> status(Cid cid) {
         return known(cid);

@@ -14,20 +14,24 @@
 package org.pinion.pintracker.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.everywhere;
 
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
 
-/** Acknowledgements go before pinning while processors are short, and only then. */
-class RushTest {
+/** Pins are throttled during a burst of changes if {@code pin_throttle_rate} is set, and never otherwise. */
+class PinThrottleTest {
     private static final int PER_SECOND = 200;
 
     private final TrackerWorld world = new TrackerWorld();
@@ -38,9 +42,12 @@ class RushTest {
     void start() {
         world.serve();
         world.ipfs.holds = false;
-        world.executors.processorLoad(0.9);
         tracker = new TestTracker(world);
         world.executors.advance(Duration.ofSeconds(10));
+    }
+
+    private void throttleTo(int rate) {
+        tracker.reconfigure(TrackerSettings.of(Map.of("pin.throttle.rate", rate), "test"));
     }
 
     private void send(int pins, int perSecond) {
@@ -52,28 +59,48 @@ class RushTest {
     }
 
     @Test
-    void fewPinsBeginInARushAndAllRightAfterIt() {
+    void nothingIsThrottledByDefaultEvenOnABusyMachine() {
+        world.executors.processorLoad(1);
+        send(2 * PER_SECOND, PER_SECOND);
+
+        assertThat(tracker.pinned()).isEqualTo(sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30, 100})
+    void pinsStartAtTheConfiguredRateDuringABurstAndAllRightAfterIt(int rate) {
+        world.executors.processorLoad(0);
+        throttleTo(rate);
         send(PER_SECOND, PER_SECOND);
         long before = tracker.pinned();
         send(5 * PER_SECOND, PER_SECOND);
 
-        assertThat(tracker.pinned() - before).isBetween(4L, 6L);
+        assertThat(tracker.pinned() - before).isBetween(4L * rate, 6L * rate);
 
         world.executors.advance(Duration.ofMillis(250));
         assertThat(tracker.pinned()).isEqualTo(sent);
     }
 
     @Test
-    void aPinThatWasJustAcknowledgedIsQueuedAndNotLost() {
+    void switchingTheThrottleOffReleasesTheQueueDuringABurst() {
+        throttleTo(1);
+        send(PER_SECOND, PER_SECOND);
+        assertThat(tracker.pinned()).isLessThan(sent / 2);
+
+        throttleTo(0);
+        send(PER_SECOND / 10, PER_SECOND);
+
+        assertThat(tracker.pinned()).isEqualTo(sent);
+    }
+
+    @Test
+    void aThrottledPinIsQueuedAndNotLost() {
+        throttleTo(1);
         send(PER_SECOND, PER_SECOND);
         for (int i = 0; i < 5; i++) {
             send(1, PER_SECOND);
-            assertThat(tracker.status(cid(sent - 1))
-                            .toCompletableFuture()
-                            .join()
-                            .status()
-                            .status())
-                    .isEqualTo(TrackerStatus.PIN_QUEUED);
+            PinInfo last = tracker.status(cid(sent - 1)).toCompletableFuture().join();
+            assertThat(last.status().status()).isEqualTo(TrackerStatus.PIN_QUEUED);
             send(1, PER_SECOND);
             try (Cursor<PinInfo> lost = tracker.statusAll(StatusFilter.parse("unexpectedly_unpinned"))) {
                 assertThat(lost.next()).isNull();
@@ -82,26 +109,26 @@ class RushTest {
     }
 
     @Test
-    void nothingWaitsWhereProcessorsAreLeft() {
-        world.executors.processorLoad(0.1);
-        send(2 * PER_SECOND, PER_SECOND);
+    void aSlowStreamAndAShortBurstAreNotThrottled() {
+        throttleTo(1);
+        send(500, PinThrottle.BURST_RATE);
+        send(PinThrottle.BURST_ALLOWANCE - 5, 100_000);
 
         assertThat(tracker.pinned()).isEqualTo(sent);
     }
 
     @Test
-    void aCalmStreamAndAFewAtOnceAreNoRush() {
-        send(500, Rush.CALM_RATE);
-        send(Rush.FEW - 5, 100_000);
-
-        assertThat(tracker.pinned()).isEqualTo(sent);
-    }
-
-    @Test
-    void aRushWithoutAnEndHoldsNoPinUpForLong() {
-        int longest = (int) Rush.LONGEST_WAIT.toSeconds();
-        send((longest + 30) * PER_SECOND, PER_SECOND);
+    void anEndlessBurstDelaysNoPinForMoreThanAMinute() {
+        throttleTo(1);
+        send(((int) PinThrottle.MAX_DELAY.toSeconds() + 30) * PER_SECOND, PER_SECOND);
 
         assertThat(tracker.pinned()).isBetween(29L * PER_SECOND, 31L * PER_SECOND);
+    }
+
+    @Test
+    void aNegativeRateIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> throttleTo(-1))
+                .withMessageContaining("pin_throttle_rate");
     }
 }
