@@ -23,12 +23,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Pins of small blocks that the IPFS node has already: a peer of the reference and one of ours beside one Kubo, and one without. */
@@ -37,7 +35,6 @@ final class KuboPinBench {
     private static final int WARM_UP = 2_000;
     private static final int CLIENTS = 32;
     private static final int BLOCKS_AT_ONCE = 500;
-    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String OPTIONS = "?replication-min=-1&replication-max=-1";
     private static final String BOUNDARY = "bench-block";
 
@@ -87,37 +84,23 @@ final class KuboPinBench {
 
     private void measure(String who, int apiPort, long pid, AtomicInteger next, Supplier<String> log) throws Exception {
         double before = ProcessUse.cpuSeconds(pid);
-        double seconds = pinned(apiPort, PINS, next, log);
-        table.row("pins until the IPFS node has them,  " + who, "pins/s", PINS / seconds);
+        PinRates rates = pinned(apiPort, PINS, next, log);
+        table.row("pins completed, " + who, "pins/s", rates.completed());
+        table.row("    acknowledged", "pins/s", rates.acknowledged());
         table.row(
                 "    the daemon's processor time for a pin", "ms", (ProcessUse.cpuSeconds(pid) - before) / PINS * 1e3);
     }
 
-    /** Seconds until all are sent and no pin waits or is under way. */
-    private static double pinned(int apiPort, int count, AtomicInteger next, Supplier<String> log) throws Exception {
+    private static PinRates pinned(int apiPort, int count, AtomicInteger next, Supplier<String> log) throws Exception {
         long start = System.nanoTime();
-        PinLoad.perSecond(apiPort, CLIENTS, count, next, Pins::cid, OPTIONS);
-        Await.until(
-                "all pinned",
-                LIMIT,
-                () -> {
-                    // to list thousands that wait, again and again, would be most of the work
-                    String last = Rest.send("GET", apiPort, "/pins/" + Pins.cid(next.get() - 1) + "?local=true")
-                            .body();
-                    if (last.contains("pin_queued")) {
-                        return last;
-                    }
-                    int waiting = Listing.of(apiPort, "/pins?local=true&filter=queued,pinning")
-                            .lines();
-                    return waiting == 0 ? "" : waiting + " pins wait";
-                },
-                log);
-        double seconds = (System.nanoTime() - start) / 1e9;
-        int failed = Listing.of(apiPort, "/pins?local=true&filter=error").lines();
-        if (failed > 0) {
-            throw new IllegalStateException(failed + " pins failed\n" + log.get());
+        double acknowledged = PinLoad.perSecond(apiPort, CLIENTS, count, next, Pins::cid, OPTIONS);
+        try {
+            long end = PinRates.awaitPinned(List.of(apiPort), Pins.cid(next.get() - 1));
+            PinRates.checkNoErrors(List.of(apiPort));
+            return new PinRates(count / ((end - start) / 1e9), acknowledged);
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + "\n" + log.get(), e);
         }
-        return seconds;
     }
 
     /** Puts the blocks of the first numbers into an IPFS node. */

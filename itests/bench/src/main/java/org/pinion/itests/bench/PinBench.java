@@ -23,16 +23,17 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
- * Acknowledged pins a second, just after a start and warm, for one client and for many: a peer with its IPFS node inside and,
+ * Pins completed and acknowledged a second, just after a start and warm, for one client and for many: a peer with its IPFS node inside and,
  * where the programs are found, one of ours and one of the reference beside Kubo. One peer runs at a time, in turns.
  */
 final class PinBench {
     private static final int ROUNDS = 3;
     private static final int FIRST = 2_000;
     private static final int FIRST_OF_MANY = 10_000;
-    private static final int WARM_UP = 60_000;
-    private static final int ONE = 5_000;
-    private static final int MANY = 20_000;
+    private static final int WARM_UP_PINS = 5_000;
+    private static final int WARM_UP_PASSES = 12;
+    private static final int ONE = 3_000;
+    private static final int MANY = 15_000;
     private static final int CLIENTS = 32;
 
     private final Path folder;
@@ -53,7 +54,7 @@ final class PinBench {
                 Path place = Files.createDirectories(folder.resolve("round" + round));
                 try (TestPeer embedded = new TestPeer("embedded", place.resolve("embedded"))
                         .initUnhurried(TestCluster.SECRET, json -> {})) {
-                    measure(client, Peer.of(embedded), WARM_UP, inside);
+                    measure(client, Peer.of(embedded), WARM_UP_PASSES, inside);
                 }
                 if (others.isPresent()) {
                     besideKubo(client, others.get(), place);
@@ -72,25 +73,26 @@ final class PinBench {
                 TestPeer ours = new TestPeer("ours", place.resolve("ours"))
                         .initUnhurried(TestCluster.SECRET, json -> Others.useKubo(json, kubo));
                 ReferencePeer theirs = new ReferencePeer(others.reference(), place.resolve("theirs"), kubo)) {
-            measure(client, Peer.of(theirs), FIRST, reference); // it has no compiler to warm
-            measure(client, Peer.of(ours), WARM_UP, beside);
+            measure(client, Peer.of(theirs), 1, reference); // it has no compiler to warm
+            measure(client, Peer.of(ours), WARM_UP_PASSES, beside);
         }
     }
 
-    private static void measure(PinClient client, Peer peer, int warmUp, Samples samples) throws Exception {
+    /** Every run waits for its pins, so none is measured beside the backlog of the one before. */
+    private static void measure(PinClient client, Peer peer, int warmUpPasses, Samples samples) throws Exception {
         peer.start();
         peer.awaitReady();
-        samples.add("pins, just started, 1 client", client.perSecond(peer.apiPort(), 1, FIRST));
+        int port = peer.apiPort();
+        List<Integer> all = List.of(port);
+        client.pin(port, 1, FIRST, all).addTo(samples, "just started, 1 client");
         peer.stop();
         peer.start();
         peer.awaitReady();
-        samples.add(
-                "pins, just started, " + CLIENTS + " clients",
-                client.perSecond(peer.apiPort(), CLIENTS, FIRST_OF_MANY));
-        client.perSecond(peer.apiPort(), CLIENTS, warmUp);
-        client.perSecond(peer.apiPort(), 1, FIRST);
-        samples.add("pins, warm, 1 client", client.perSecond(peer.apiPort(), 1, ONE));
-        samples.add("pins, warm, " + CLIENTS + " clients", client.perSecond(peer.apiPort(), CLIENTS, MANY));
+        client.pin(port, CLIENTS, FIRST_OF_MANY, all).addTo(samples, "just started, " + CLIENTS + " clients");
+        client.warmUp(port, CLIENTS, WARM_UP_PINS, warmUpPasses, all);
+        client.warmUp(port, 1, FIRST, 1, all);
+        client.pin(port, 1, ONE, all).addTo(samples, "warm, 1 client");
+        client.pin(port, CLIENTS, MANY, all).addTo(samples, "warm, " + CLIENTS + " clients");
         peer.stop();
     }
 }

@@ -23,6 +23,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -60,8 +61,40 @@ final class PinClient implements AutoCloseable {
 
     /** The same; pins of content that is not {@code atHand} stay queued, and make no work beside their acknowledgement. */
     double perSecond(int port, int clients, int count, boolean atHand) throws IOException {
+        return send(port, clients, next.getAndAdd(count), count, atHand);
+    }
+
+    /**
+     * Sends new pins of content that the IPFS node has, and waits until they are pinned.
+     *
+     * @param peers the API ports of all peers that pin them
+     */
+    PinRates pin(int port, int clients, int count, List<Integer> peers) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        double acknowledged = perSecond(port, clients, count);
+        long end = PinRates.awaitPinned(peers, cid(next.get() - 1));
+        PinRates.checkNoErrors(peers);
+        return new PinRates(count / ((end - start) / 1e9), acknowledged);
+    }
+
+    /** Sends the same new pins several times, so that a long warm-up leaves few to wait for, and waits until they are pinned. */
+    void warmUp(int port, int clients, int distinct, int passes, List<Integer> peers)
+            throws IOException, InterruptedException {
+        int first = next.getAndAdd(distinct);
+        for (int pass = 0; pass < passes; pass++) {
+            send(port, clients, first, distinct, true);
+        }
+        PinRates.awaitPinned(peers, cid(first + distinct - 1));
+    }
+
+    /** How many different pins were sent so far. */
+    int sent() {
+        return next.get();
+    }
+
+    private double send(int port, int clients, int first, int count, boolean atHand) throws IOException {
         OutputStream out = process.getOutputStream();
-        String request = port + " " + clients + " " + count + " " + next.getAndAdd(count) + " " + atHand + "\n";
+        String request = port + " " + clients + " " + count + " " + first + " " + atHand + "\n";
         out.write(request.getBytes(StandardCharsets.UTF_8));
         out.flush();
         return Double.parseDouble(answer());

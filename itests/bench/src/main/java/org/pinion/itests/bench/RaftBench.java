@@ -31,7 +31,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers under raft: pins a second at the leader and at a follower, beside the reference's where it is; a fourth one joins. */
+/** Three peers under raft: pins completed and acknowledged a second at the leader and at a follower, beside the reference's where it is; a fourth one joins. */
 final class RaftBench {
     private static final int PEERS = 3;
     private static final int PINS = 200_000;
@@ -41,8 +41,9 @@ final class RaftBench {
     /** At each of two peers, together as many as in {@link PinBench}: Java compiles the ciphers until about then. */
     private static final int WARM_UP = 30_000;
 
+    private static final int WARM_UP_PASSES = 12;
     private static final int ONE = 500;
-    private static final int MANY = 15_000;
+    private static final int MANY = 6_000;
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -94,6 +95,27 @@ final class RaftBench {
         double perSecond(int port, int clients, int count) throws IOException {
             return client.perSecond(port, clients, count, atHand);
         }
+
+        void warmUp(int port, List<Integer> peers) throws IOException, InterruptedException {
+            if (atHand) {
+                client.warmUp(port, CLIENTS, WARM_UP / WARM_UP_PASSES, WARM_UP_PASSES, peers);
+                client.warmUp(port, 1, ONE, 1, peers);
+            } else {
+                perSecond(port, CLIENTS, WARM_UP);
+                perSecond(port, 1, ONE);
+            }
+        }
+
+        /** Pins of content that nobody has never complete, so only their acknowledgements are counted. */
+        void measure(Samples samples, String where, int port, int clients, int count, List<Integer> peers)
+                throws IOException, InterruptedException {
+            String what = where + ", " + clients + (clients == 1 ? " client" : " clients");
+            if (atHand) {
+                client.pin(port, clients, count, peers).addTo(samples, "raft, " + what);
+            } else {
+                samples.add("pins acknowledged, raft, content nowhere, " + what, perSecond(port, clients, count));
+            }
+        }
     }
 
     private TestPeer peer(String name) {
@@ -128,15 +150,15 @@ final class RaftBench {
                     .orElseThrow();
             TestPeer follower =
                     peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            for (TestPeer peer : List.of(leader, follower)) {
-                load.perSecond(peer.apiPort(), CLIENTS, WARM_UP);
-                load.perSecond(peer.apiPort(), 1, ONE);
-            }
-            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), MANY);
+            List<Integer> all = peers.stream().map(TestPeer::apiPort).toList();
+            int sentBefore = load.client.sent();
+            load.warmUp(leader.apiPort(), all);
+            load.warmUp(follower.apiPort(), all);
+            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), all, MANY);
             if (load.turn > 0) {
                 return;
             }
-            load.perSecond(leader.apiPort(), CLIENTS, PINS - 2 * (WARM_UP + ONE + ROUNDS * (ONE + MANY)));
+            load.perSecond(leader.apiPort(), CLIENTS, PINS - (load.client.sent() - sentBefore));
             table.row(
                     "    memory at most of the leader with " + PINS + " pins (VmHWM)",
                     "MB",
@@ -146,14 +168,13 @@ final class RaftBench {
         }
     }
 
-    private void measure(Samples samples, Load load, List<Integer> leaderAndFollower, int many) throws IOException {
-
+    private void measure(Samples samples, Load load, List<Integer> leaderAndFollower, List<Integer> all, int many)
+            throws IOException, InterruptedException {
         for (int turn = 0; turn < 2 * ROUNDS; turn++) {
             int port = leaderAndFollower.get(turn % 2);
-            String what = "raft, content " + (load.atHand ? "at hand" : "nowhere")
-                    + (turn % 2 == 0 ? ", leader, " : ", follower, ");
-            samples.add(what + "1 client", load.perSecond(port, 1, ONE));
-            samples.add(what + CLIENTS + " clients", load.perSecond(port, CLIENTS, many));
+            String where = turn % 2 == 0 ? "leader" : "follower";
+            load.measure(samples, where, port, 1, ONE, all);
+            load.measure(samples, where, port, CLIENTS, many, all);
         }
     }
 
@@ -206,7 +227,8 @@ final class RaftBench {
             ReferencePeer leader = peers.get(ids.indexOf(leads));
             ReferencePeer follower =
                     peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), MANY / 5);
+            List<Integer> all = peers.stream().map(ReferencePeer::apiPort).toList();
+            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), all, MANY / 3);
         } finally {
             peers.forEach(ReferencePeer::close);
         }
