@@ -14,13 +14,18 @@
 package org.pinion.spi.config;
 
 import java.math.BigDecimal;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sizes as people write them: {@code 10GB} (thousands), {@code 512MiB} (powers of 1024), or a number of bytes. */
+/**
+ * Sizes as people write them: {@code 10GB} (thousands), {@code 512MiB} (powers of 1024), or a number of bytes. As in Kubo,
+ * the case of the unit does not matter.
+ */
 public final class ByteSize {
-    private static final Pattern BYTES = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) ?([KMGTP]?)(i?)B?");
-    private static final String UNITS = "KMGTP";
+    private static final Pattern BYTES =
+            Pattern.compile("([0-9]+(?:\\.[0-9]+)?) ?([KMGTPE]?)(i?)B?", Pattern.CASE_INSENSITIVE);
+    private static final String UNITS = "KMGTPE";
 
     private ByteSize() {}
 
@@ -39,7 +44,7 @@ public final class ByteSize {
         if (!matcher.matches()) {
             throw new IllegalArgumentException("no size: " + text);
         }
-        String unit = matcher.group(2);
+        String unit = matcher.group(2).toUpperCase(Locale.ROOT);
         BigDecimal step = BigDecimal.valueOf(matcher.group(3).isEmpty() ? 1000 : 1024);
         BigDecimal factor = unit.isEmpty() ? BigDecimal.ONE : step.pow(UNITS.indexOf(unit) + 1);
         return new BigDecimal(matcher.group(1))
