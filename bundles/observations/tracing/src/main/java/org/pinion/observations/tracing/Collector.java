@@ -14,6 +14,8 @@
 package org.pinion.observations.tracing;
 
 import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,8 @@ import org.pinion.spi.config.SectionValues;
  */
 record Collector(String url, Map<String, String> headers) {
     private static final String PATH = "/v1/traces";
+    private static final String HEADERS = "OTEL_EXPORTER_OTLP_HEADERS";
+    private static final String TRACES_HEADERS = "OTEL_EXPORTER_OTLP_TRACES_HEADERS";
 
     /** Keeps the headers' values out of logs. */
     @Override
@@ -54,7 +58,8 @@ record Collector(String url, Map<String, String> headers) {
         } else {
             return null;
         }
-        return new Collector(url, headers(environment.getOrDefault("OTEL_EXPORTER_OTLP_HEADERS", "")));
+        String variable = environment.getOrDefault(TRACES_HEADERS, "").isEmpty() ? HEADERS : TRACES_HEADERS;
+        return new Collector(url, headers(variable, environment.getOrDefault(variable, "")));
     }
 
     private static String checked(String name, String text, boolean completes) {
@@ -77,17 +82,29 @@ record Collector(String url, Map<String, String> headers) {
                 name + " is no HTTP address: \"" + text + "\"; write for example http://127.0.0.1:4318");
     }
 
-    /** {@code name=value} pairs between commas. */
-    private static Map<String, String> headers(String text) {
+    /** {@code name=value} pairs between commas; values are percent-encoded, as in W3C Baggage. */
+    private static Map<String, String> headers(String variable, String text) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (String pair : text.split(",")) {
             int equals = pair.indexOf('=');
             if (equals > 0) {
+                String name = pair.substring(0, equals).strip();
                 headers.put(
-                        pair.substring(0, equals).strip(),
-                        pair.substring(equals + 1).strip());
+                        name, decode(variable, name, pair.substring(equals + 1).strip()));
             }
         }
         return headers;
+    }
+
+    /** Errors leave out the value, which may be a credential. */
+    private static String decode(String variable, String name, String value) {
+        // A plus sign, common in base64, is no space here. A percent sign that begins no escape stands for itself.
+        String escaped = value.replace("+", "%2B").replaceAll("%(?!\\p{XDigit}{2})", "%25");
+        String decoded = URLDecoder.decode(escaped, StandardCharsets.UTF_8);
+        if (decoded.chars().anyMatch(c -> c != '\t' && Character.isISOControl(c))) {
+            throw new IllegalArgumentException(variable + ": the value of header " + name
+                    + " decodes to a control character; write a percent sign as %25");
+        }
+        return decoded;
     }
 }

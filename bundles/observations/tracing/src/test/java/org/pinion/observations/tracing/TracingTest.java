@@ -193,6 +193,21 @@ class TracingTest {
                 .hasMessageContaining("http://127.0.0.1:4318");
     }
 
+    @Test
+    void headerValuesArePercentDecoded() {
+        assertThat(headers(Map.of("OTEL_EXPORTER_OTLP_HEADERS", "authorization=Basic%20a+b%3D,x=1%2C2,y=100%")))
+                .isEqualTo(Map.of("authorization", "Basic a+b=", "x", "1,2", "y", "100%"));
+        assertThat(headers(Map.of("OTEL_EXPORTER_OTLP_HEADERS", "a=1", "OTEL_EXPORTER_OTLP_TRACES_HEADERS", "b=%32")))
+                .isEqualTo(Map.of("b", "2"));
+        assertThatThrownBy(() -> headers(Map.of("OTEL_EXPORTER_OTLP_HEADERS", "token=hush%0D%0Ax")))
+                .hasMessageContaining("header token")
+                .hasMessageNotContaining("hush");
+    }
+
+    private static Map<String, String> headers(Map<String, String> variables) {
+        return Collector.of(section("http://own:1"), variables).headers();
+    }
+
     private static SectionValues section(String endpoint) {
         return SectionValues.of(TestSection.of("observations.tracing", Map.of("otlp.endpoint", endpoint)));
     }
