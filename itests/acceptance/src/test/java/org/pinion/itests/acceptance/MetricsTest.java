@@ -14,6 +14,7 @@
 package org.pinion.itests.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -116,6 +117,7 @@ class MetricsTest {
                     ((ObjectNode) json.at("/observations/metrics"))
                             .put("enable_stats", true)
                             .put("prometheus_endpoint", "/ip4/127.0.0.1/tcp/" + port);
+                    ((ObjectNode) json.at("/ipfs_connector/embedded")).put("storage_max", "100kB");
                 })
                 .start();
         cluster.peer(1).ctlWithInput("content", "add", "-").expectSuccess();
@@ -147,6 +149,15 @@ class MetricsTest {
                     return missing.isEmpty() ? "" : "missing: " + missing;
                 },
                 cluster.peer(1)::log);
+    }
+
+    @Test
+    void theAvailableBytesEndAtStorageMax() throws Exception {
+        String name = "pinion_datastore_available_bytes ";
+        assertThat(get("http://127.0.0.1:" + PORTS.get(1) + "/metrics").lines().filter(line -> line.startsWith(name)))
+                .singleElement()
+                .satisfies(line -> assertThat(Double.parseDouble(line.substring(name.length())))
+                        .isBetween(99_000.0, 99_999.0));
     }
 
     private static Set<String> series(int port) throws Exception {

@@ -18,12 +18,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.pinion.spi.RepoStat;
 import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.exec.Workload;
 import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.ipfsconnector.IpfsRepo;
+import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
@@ -34,11 +41,13 @@ import org.pinion.spi.state.PinState;
 /** What the parts of this peer tell anybody who asks. A part that is away has no figures at that time. */
 final class PeerFigures implements FigureSource {
     private static final String PING = "ping";
+    private static final long STAT_MILLIS = 1000;
 
     private final Workloads workloads;
     private final Part<PinState> pins;
     private final Part<PinCount> held;
     private final Part<Datastore> datastore;
+    private final Part<NodeBlocks> embeddedNode;
     private final Part<Bandwidth> bandwidth;
     private final Part<Health> health;
     private final HostMetrics host;
@@ -49,6 +58,7 @@ final class PeerFigures implements FigureSource {
         pins = parts.of(PinState.class);
         held = parts.of(PinCount.class);
         datastore = parts.of(Datastore.class);
+        embeddedNode = parts.of(NodeBlocks.class);
         bandwidth = parts.of(Bandwidth.class);
         health = parts.of(Health.class);
         host = new HostMetrics(parts);
@@ -89,7 +99,7 @@ final class PeerFigures implements FigureSource {
         return out;
     }
 
-    private static void store(Datastore store, List<Figure> out) {
+    private void store(Datastore store, List<Figure> out) {
         for (Space space : Space.values()) {
             out.add(Figure.gauge(
                             "pinion_datastore_bytes",
@@ -97,10 +107,31 @@ final class PeerFigures implements FigureSource {
                             store.approximateBytes(space))
                     .with("space", space.name().toLowerCase(Locale.ROOT)));
         }
-        long available = store.availableBytes();
-        if (available != Long.MAX_VALUE) {
+        OptionalLong available = availableBytes(store);
+        if (available.isPresent()) {
             out.add(Figure.gauge(
-                    "pinion_datastore_available_bytes", "Bytes of content that still fit on the disk", available));
+                    "pinion_datastore_available_bytes",
+                    "Bytes of content that still fit on the disk and within the embedded node's storage_max",
+                    available.getAsLong()));
+        }
+    }
+
+    /** Empty if there is no limit, or if the embedded node does not report its own in time. */
+    private OptionalLong availableBytes(Datastore store) {
+        long disk = store.availableBytes();
+        // Kubo's limit does not count: its blocks are not in this datastore.
+        if (!(embeddedNode.now() instanceof IpfsRepo repo)) {
+            return disk == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(disk);
+        }
+        try {
+            RepoStat stat = repo.stat().get(STAT_MILLIS, TimeUnit.MILLISECONDS);
+            return OptionalLong.of(Math.min(disk, Math.max(0, stat.storageMaxBytes() - stat.repoBytes())));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return OptionalLong.empty();
+        } catch (ExecutionException | TimeoutException e) {
+            // The disk's figure alone would look like a sudden gain of space and mislead the alert's forecast.
+            return OptionalLong.empty();
         }
     }
 
