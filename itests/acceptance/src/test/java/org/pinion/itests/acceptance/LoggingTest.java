@@ -48,6 +48,8 @@ class LoggingTest {
                     .start();
             peer.get("/id");
             assertThat(peer.log()).contains("IPFS Cluster is READY").doesNotContain("GET /id");
+            assertThat(peer.service("shell", "-c", "log:display").expectSuccess())
+                    .contains("IPFS Cluster is READY");
             peer.service("shell", "-c", "log:set INFO org.pinion.api.restapilog")
                     .expectSuccess();
             Await.until(
