@@ -20,6 +20,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.config.FollowerTemplate;
 
 /** Reads what is in answers of all kinds. */
 final class ApiRecords {
@@ -108,6 +109,23 @@ final class ApiRecords {
             }
         });
         return new SettingDifference(texts[0], texts[1], texts[2]);
+    }
+
+    static FollowerTemplate followerTemplate(JsonIn in) throws IOException {
+        var it = new Object() {
+            @Nullable
+            String json;
+
+            List<String> warnings = List.of();
+        };
+        in.object(field -> {
+            switch (field) {
+                case "template" -> it.json = in.text();
+                case "warnings" -> it.warnings = strings(in);
+                default -> {}
+            }
+        });
+        return new FollowerTemplate(required(it.json, "template"), it.warnings);
     }
 
     /** The only field that is asked for. */

@@ -41,6 +41,7 @@ import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.config.FollowerTemplate;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.flow.Cursor;
@@ -119,6 +120,11 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         List<SettingDifference> all = new ArrayList<>();
         each(http.stream("GET", "/config/diff/" + peer, ApiRecords::difference), all::add);
         return all;
+    }
+
+    @Override
+    public FollowerTemplate followerTemplate() {
+        return http.one("POST", "/config/follower-template", ApiRecords::followerTemplate);
     }
 
     /**

@@ -22,6 +22,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerInfo;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.config.FollowerTemplate;
 import org.pinion.spi.flow.Cursor;
 
 /** What a cluster can be asked about its members, over HTTP or within one of them. Every method blocks. */
@@ -56,6 +57,14 @@ public interface PeerCalls {
 
     /** What differs between the settings of the peer that answers and another's, and should not. Pinion peers only. */
     default List<SettingDifference> compareSettings(PeerId peer) {
+        throw new ClusterException(ErrorCode.NOT_SUPPORTED, "these calls know nothing about settings");
+    }
+
+    /**
+     * The configuration to publish for followers of this cluster; it contains the cluster secret. Pinion peers only. Fails
+     * under Raft and when everybody is trusted.
+     */
+    default FollowerTemplate followerTemplate() {
         throw new ClusterException(ErrorCode.NOT_SUPPORTED, "these calls know nothing about settings");
     }
 }

@@ -18,7 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.config.ByteSize;
+import org.pinion.spi.config.FollowerShare;
 
 /**
  * What a follower makes of the configuration that others made for it: what they say of the cluster counts, what they say of
@@ -31,6 +34,8 @@ final class Follower {
     private static final String KEPT = "template.json";
     private static final String SOCKET = "api-socket";
     private static final String CRDT = "consensus.crdt";
+    private static final String EMBEDDED = "ipfs_connector.embedded";
+    private static final double STORAGE_PER_SHARE = 1.25;
 
     private Follower() {}
 
@@ -71,7 +76,8 @@ final class Follower {
      *
      * @throws IllegalArgumentException if there is no CRDT to follow, or the local file cannot be read
      */
-    static ServiceFile.Raw rules(ServiceFile.Raw template, Path folder) throws IOException {
+    static ServiceFile.Raw rules(ServiceFile.Raw template, Path folder, Map<String, String> environment)
+            throws IOException {
         Document document = Document.copyOf(template.json());
         Path local = folder.resolve(LOCAL);
         if (Files.exists(local)) {
@@ -92,7 +98,32 @@ final class Follower {
         document.only("api", "restapi", Map.of("http_listen_multiaddress", "/unix" + folder.resolve(SOCKET)));
         document.json().remove("observations");
         document.json().remove("source");
+        fitStorageToShare(document, environment);
         return new ServiceFile.Raw(document.json(), template.origin());
+    }
+
+    private static void fitStorageToShare(Document document, Map<String, String> environment) {
+        Map<?, ?> node = document.section(EMBEDDED);
+        Map<?, ?> cluster = document.section("cluster");
+        if (node == null || cluster == null || node.containsKey("storage_max")) {
+            return;
+        }
+        String share = environment.getOrDefault("CLUSTER_FOLLOWERSHARE", String.valueOf(cluster.get("follower_share")));
+        storageMax(share).ifPresent(limit -> document.set(EMBEDDED, "storage_max", limit));
+    }
+
+    /**
+     * The storage_max that a share needs; empty if the share is no size, or the default is enough. It is a quarter more than
+     * the share, because a pin's size is known only after it was fetched, and released blocks stay until a garbage collection.
+     */
+    static Optional<String> storageMax(String share) {
+        if (!ByteSize.isOne(share) || !FollowerShare.parse(share).isInBytes()) {
+            return Optional.empty();
+        }
+        long gigabytes = (long) Math.ceil(ByteSize.parse(share) * STORAGE_PER_SHARE / 1e9);
+        String needed = gigabytes + "GB";
+        long usual = ByteSize.parse(Schema.get(EMBEDDED).defaults().text("storage_max"));
+        return ByteSize.parse(needed) > usual ? Optional.of(needed) : Optional.empty();
     }
 
     /** What no variable of the environment changes. */

@@ -61,9 +61,7 @@ final class Loaded {
     static Loaded of(Path folder, Map<String, String> environment, DaemonFlags flags) {
         Loaded loaded = new Loaded(folder.toAbsolutePath().normalize(), environment);
         try {
-            ServiceFile.Raw raw = flags.follow()
-                    ? Follower.rules(Follower.template(loaded.folder, flags.fetched(), loaded.notes), loaded.folder)
-                    : ServiceFile.read(loaded.folder);
+            ServiceFile.Raw raw = flags.follow() ? loaded.follower(flags) : ServiceFile.read(loaded.folder);
             loaded.json = raw.json();
             loaded.origin = raw.origin();
             loaded.readSections();
@@ -74,6 +72,13 @@ final class Loaded {
         }
         loaded.readIdentity();
         return loaded;
+    }
+
+    private ServiceFile.Raw follower(DaemonFlags flags) throws IOException {
+        ServiceFile.Raw raw = Follower.rules(Follower.template(folder, flags.fetched(), notes), folder, environment);
+        Document document = Document.copyOf(raw.json());
+        new FollowerPorts(folder, environment, document).apply();
+        return new ServiceFile.Raw(document.json(), raw.origin());
     }
 
     /** Another configuration of the same folder, environment and identity. */

@@ -47,7 +47,7 @@ final class NewFiles {
 
     private static final String EMBEDDED = "ipfs_connector.embedded";
     /** TCP and QUIC on the port of Kubo. Files without the key go on with TCP alone, as they always did. */
-    private static final List<String> LISTEN = List.of("/ip4/0.0.0.0/tcp/4001", "/ip4/0.0.0.0/udp/4001/quic-v1");
+    static final List<String> LISTEN = List.of("/ip4/0.0.0.0/tcp/4001", "/ip4/0.0.0.0/udp/4001/quic-v1");
     /** The bootstrap peers and the delegated router that Kubo uses beside its DHT. */
     private static final Map<String, List<String>> KUBO_DEFAULTS = Map.of(
             "routing_bootstrap",
@@ -98,6 +98,36 @@ final class NewFiles {
         return new InitResult(identity.id(), lines);
     }
 
+    /**
+     * The files of a follower: its source, and local.json with the choices for this machine.
+     *
+     * @return notes for the user
+     */
+    List<String> follower(String url, String share) throws IOException {
+        source(url);
+        Document local = Document.copyOf(Map.of());
+        List<String> notes = new ArrayList<>();
+        if (!share.isEmpty()) {
+            local.set("cluster", "follower_share", share);
+        }
+        if (isMvStore()) {
+            local.only("datastore", "mvstore", Map.of());
+        }
+        if (sections.containsKey(EMBEDDED)) {
+            Values node = get(EMBEDDED);
+            for (String path : List.of("listen_multiaddresses", "routing", "routing_bootstrap", "routing_endpoints")) {
+                local.set(EMBEDDED, path, node.get(path));
+            }
+            notes.add("The embedded IPFS node stores at most "
+                    + Follower.storageMax(share).orElse(node.text("storage_max")) + "; set " + EMBEDDED
+                    + ".storage_max in " + folder.resolve(Follower.LOCAL) + " to change that.");
+        }
+        if (!local.json().isEmpty()) {
+            Disk.writeSecret(folder.resolve(Follower.LOCAL), Json.pretty(local.json(), 2) + "\n");
+        }
+        return notes;
+    }
+
     private void prepare() throws IOException {
         checkOptions();
         Path file = folder.resolve(ServiceFile.FILE);
@@ -146,7 +176,8 @@ final class NewFiles {
                         Stream.of("pin_tracker.stateless", "monitor.pubsubmon", "allocator.balanced"),
                         Stream.of("informer.disk", "informer.pinqueue", "informer.tags"),
                         Stream.of("observations.metrics", "observations.tracing"),
-                        crdt ? Stream.of("datastore." + options.datastore()) : Stream.<String>empty())
+                        // As in the reference, a file for Raft names no datastore; RocksDB is used then.
+                        crdt || isMvStore() ? Stream.of("datastore." + options.datastore()) : Stream.<String>empty())
                 .flatMap(labels -> labels)
                 .forEach(label -> sections.put(label, Schema.get(label).defaults()));
         if (embedded) {
@@ -157,6 +188,10 @@ final class NewFiles {
         new SecureRandom().nextBytes(secret);
         get("cluster").set("secret", HexFormat.of().formatHex(secret));
         get("cluster").set("peername", Loaded.hostName());
+    }
+
+    private boolean isMvStore() {
+        return options.datastore().equals("mvstore");
     }
 
     private Values get(String label) {

@@ -31,11 +31,14 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ConfigReset;
+import org.pinion.spi.config.FollowerTemplates;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.part.Parts;
 
 /**
  * Reads the peer's files at start, offers {@link PeerFolder}, {@link Secrets}, {@link ClusterConfig} and {@link LiveConfig},
@@ -52,6 +55,7 @@ public final class PeerConfiguration {
     private final BundleContext context;
     private final Events events = new Events();
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
+    private final Parts parts;
     private @Nullable ClusterConfig offered;
     private @Nullable ServiceRegistration<?> cluster;
 
@@ -59,6 +63,7 @@ public final class PeerConfiguration {
     @Activate
     public PeerConfiguration(BundleContext context, @Reference ConfigurationAdmin admin) throws IOException {
         this.context = context;
+        parts = new Parts(context);
         String folder = context.getProperty(DaemonFlags.FOLDER);
         if (folder == null || folder.isBlank()) {
             events.noFolder();
@@ -94,6 +99,9 @@ public final class PeerConfiguration {
                 context.registerService(SynchronousConfigurationListener.class, new LiveCheck(started), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
+        FollowerTemplates templates =
+                () -> parts.of(Peers.class).call(peers -> new TemplateBuilder(started.current()).create(peers));
+        registrations.add(context.registerService(FollowerTemplates.class, templates, null));
         Hashtable<String, Object> onReload = new Hashtable<>(Map.of("pinion.signal", "USR1"));
         registrations.add(context.registerService(Runnable.class, started::reloadBySignal, onReload));
     }
@@ -134,6 +142,7 @@ public final class PeerConfiguration {
     @Deactivate
     public void close() {
         registrations.forEach(PeerConfiguration::unregister);
+        parts.close();
         ServiceRegistration<?> last = cluster;
         if (last != null) {
             unregister(last);

@@ -96,6 +96,11 @@ final class RunningConfig implements LiveConfig, ConfigReset {
         return UnauthenticatedListeners.of(now.loaded(), now.selection());
     }
 
+    /** The configuration that runs now; never blocks. */
+    Candidate current() {
+        return running;
+    }
+
     private Candidate candidate(Document document) {
         Loaded loaded = running.loaded();
         return running.next(loaded.with(new ServiceFile.Raw(document.json(), loaded.origin())), flags);

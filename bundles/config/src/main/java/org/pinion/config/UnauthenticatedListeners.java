@@ -110,7 +110,7 @@ final class UnauthenticatedListeners {
                 .toList();
     }
 
-    private static boolean isLoopback(Multiaddr address) {
+    static boolean isLoopback(Multiaddr address) {
         return address.value("ip4").filter(ip -> ip.startsWith("127.")).isPresent()
                 || address.value("ip6")
                         .filter(ip -> ip.equals("::1") || ip.startsWith("::ffff:127."))

@@ -17,10 +17,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +46,9 @@ final class WebSource {
 
     private static final int MAX_REDIRECTS = 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+
+    /** What a gateway responds while it is overloaded or cannot find the content yet. */
+    private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
 
     private final Duration atMost;
 
@@ -104,7 +112,7 @@ final class WebSource {
     }
 
     private static HttpURLConnection open(URI address) throws IOException, GeneralSecurityException {
-        if (!(address.toURL().openConnection() instanceof HttpURLConnection http)) {
+        if (!(connect(address) instanceof HttpURLConnection http)) {
             throw new IOException("only http and https are possible");
         }
         if (http instanceof HttpsURLConnection secure) {
@@ -114,6 +122,21 @@ final class WebSource {
         http.setConnectTimeout(CONNECT_MILLIS);
         http.setReadTimeout(READ_MILLIS);
         return http;
+    }
+
+    /**
+     * Kubo's gateway redirects from {@code localhost} to a subdomain of it. Such names mean loopback (RFC 6761, section 6.3), but
+     * Java leaves them to the system's resolver, which often does not know them. Using {@code localhost} as the proxy connects
+     * there and keeps the subdomain in the Host header.
+     */
+    private static URLConnection connect(URI address) throws IOException {
+        URL url = address.toURL();
+        if (!url.getProtocol().equals("http")
+                || !url.getHost().toLowerCase(Locale.ROOT).endsWith(".localhost")) {
+            return url.openConnection();
+        }
+        int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+        return url.openConnection(new Proxy(Proxy.Type.HTTP, new InetSocketAddress("localhost", port)));
     }
 
     private static byte[] bytes(HttpURLConnection http, int status, BooleanSupplier calledOff) throws IOException {
@@ -136,7 +159,10 @@ final class WebSource {
     private static String body(String source, int status, byte[] body) {
         if (status >= 300) {
             String text = new String(body, 0, Math.min(body.length, 1000), StandardCharsets.UTF_8);
-            throw new IllegalArgumentException("unsuccessful request (" + status + "): " + text.strip());
+            String reason = "unsuccessful request (" + status + "): " + text.strip();
+            throw TEMPORARY.contains(status)
+                    ? new SourceAwayException(source, reason, null)
+                    : new IllegalArgumentException(reason);
         }
         if (body.length > ServiceFile.MAX_BYTES) {
             throw new IllegalArgumentException(source + ": larger than " + ServiceFile.MAX_BYTES + " bytes");

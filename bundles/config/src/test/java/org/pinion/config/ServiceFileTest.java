@@ -96,6 +96,22 @@ class ServiceFileTest {
         assertThat(withSource(url.replace("/cfg", "/old")).faults()).isEmpty();
     }
 
+    /** As Kubo's gateway does for requests to localhost. */
+    @Test
+    void aRedirectToASubdomainOfLocalhostIsFollowedWithThatHostHeader() throws Exception {
+        String url = serve(200, Files.readString(PeerDir.fresh(dir).service()));
+        String subdomain = "example-org.ipns.localhost:" + server.getAddress().getPort();
+        server.createContext("/ipns/", exchange -> {
+            boolean arrived = subdomain.equals(exchange.getRequestHeaders().getFirst("Host"));
+            exchange.getResponseHeaders().add("Location", "http://" + subdomain + (arrived ? "/cfg" : "/ipns/"));
+            exchange.sendResponseHeaders(301, -1);
+            exchange.close();
+        });
+
+        assertThat(withSource(url.replace("/cfg", "/ipns/example.org")).faults())
+                .isEmpty();
+    }
+
     @Test
     void aTemplateThatBreaksOffIsNamed() throws Exception {
         server.createContext("/half", exchange -> {

@@ -29,7 +29,19 @@ public final class Catalogue {
             "ipfs", "Look after the IPFS nodes of the peers");
     /** First words, in the order of the help. */
     private static final List<String> FIRST = List.of(
-            "id", "peers", "add", "pin", "status", "recover", "sync", "state", "config", "version", "health", "ipfs");
+            "id",
+            "peers",
+            "add",
+            "pin",
+            "status",
+            "recover",
+            "sync",
+            "state",
+            "config",
+            "follower-template",
+            "version",
+            "health",
+            "ipfs");
 
     private Catalogue() {}
 
@@ -53,7 +65,7 @@ public final class Catalogue {
     /** The commands with that first word. Only their class is loaded: a run needs one command, and is over soon. */
     public static List<Command<CommandRun>> beginningWith(String first) {
         List<Command<CommandRun>> some = switch (first) {
-            case "id", "version", "peers", "config" -> PeerCommands.all();
+            case "id", "version", "peers", "config", "follower-template" -> PeerCommands.all();
             case "pin" -> PinCommands.all();
             case "status", "recover", "sync" -> StatusCommands.all();
             case "state" -> StateCommands.all();

@@ -25,6 +25,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.PeerInfo;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.config.FollowerTemplate;
 import org.pinion.spi.flow.Cursor;
 
 /** Identity, version, membership. */
@@ -87,7 +88,30 @@ final class PeerCommands {
                         """,
                         List.of(Example.of("{} 12D3KooW…", "settings that differ between two peers and should not")),
                         List.of(),
-                        PeerCommands::compare));
+                        PeerCommands::compare),
+                new Command<>(
+                        "follower-template",
+                        List.of(),
+                        "Print the configuration to publish for followers",
+                        """
+                        Prints a service.json for ipfs-cluster-follow, and warnings on standard error. It contains the \
+                        cluster secret, but no private keys and no API credentials. Refused under raft and when a trusted \
+                        peer trusts everybody. Unless the REST API has credentials, run it on the peer's machine. For Pinion \
+                        peers only.
+                        """,
+                        List.of(Example.of("{}", "the service.json that followers of this cluster need")),
+                        List.of(),
+                        PeerCommands::followerTemplate));
+    }
+
+    private static void followerTemplate(CommandRun call) {
+        FollowerTemplate template = call.peers().followerTemplate();
+        call.print(template.json() + "\n");
+        call.output().flush();
+        // A warning can quote another peer's error, which must not control the terminal.
+        template.warnings()
+                .forEach(warning ->
+                        call.surroundings().progress().println("warning: " + warning.replaceAll("\\p{Cc}", " ")));
     }
 
     /** Reports on standard error only, because scripts expect no output from this command. */

@@ -50,14 +50,23 @@ class FollowTest {
     }
 
     private Map<String, String> environment() {
-        return Map.of("IPFS_CLUSTER_PATH", folder.resolve("followed").toString());
+        return Map.of(
+                "IPFS_CLUSTER_PATH", folder.resolve("followed").toString(),
+                "CLUSTER_EMBEDDED_ROUTING", "none",
+                "CLUSTER_PORTMAPPING", "false");
     }
 
     @Test
     void whatTheClusterPinsIsPinnedAndListedAlsoWhileEverythingElseIsAway() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (TestPeer peer = new TestPeer("theirs", folder.resolve("theirs"))) {
-            peer.init(TestCluster.SECRET, json -> {});
+            peer.init(TestCluster.SECRET, json -> {
+                ((ObjectNode) json.get("cluster")).put("pin_only_on_trusted_peers", true);
+                ((ObjectNode) json.at("/consensus/crdt"))
+                        .put("cluster_name", "pictures")
+                        .putArray("trusted_peers");
+            });
+            peer.start();
             byte[] template = template(peer).getBytes(UTF_8);
             AtomicInteger fetched = new AtomicInteger();
             server.createContext("/service.json", exchange -> {
@@ -67,7 +76,6 @@ class FollowTest {
                 exchange.close();
             });
             server.start();
-            peer.start();
             String cid = peer.ctlWithInput("a picture", "add", "-Q", "--name", "picture", "-")
                     .expectSuccess()
                     .strip();
@@ -134,6 +142,16 @@ class FollowTest {
                         : "not yet",
                 running::log);
 
+        // Without these metrics the problem metrics-missing would appear after a minute.
+        for (String metric : List.of("freespace", "tag:group")) {
+            Await.until(
+                    "the follower reports " + metric,
+                    LIMIT,
+                    () -> owner.get("/monitor/metrics/" + metric).body().contains(follower) ? "" : "not yet",
+                    running::log);
+        }
+        assertThat(owner.ctl("health", "cluster").exitCode()).isZero();
+
         assertThat(owner.ctl("--enc", "json", "ipfs", "gc").expectSuccess())
                 .contains(owner.id())
                 .doesNotContain(follower);
@@ -152,20 +170,12 @@ class FollowTest {
                 .contains(follower);
     }
 
-    /** What those who run a cluster publish: how to reach it, whom to trust, and nothing of their own machine. */
+    /** The printed template, with a port that is taken and sections that a follower must ignore. */
     private static String template(TestPeer peer) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        ObjectNode template = json.createObjectNode();
-        ObjectNode cluster = template.putObject("cluster").put("secret", TestCluster.SECRET);
-        cluster.put("monitor_ping_interval", "1s");
-        cluster.putArray("listen_multiaddress").add("/ip4/127.0.0.1/tcp/0");
-        cluster.putArray("peer_addresses").add(peer.clusterAddress());
-        template.putObject("consensus")
-                .putObject("crdt")
-                .putArray("trusted_peers")
-                .add(peer.id());
-        template.putObject("informer").putObject("tags").put("metric_ttl", "30s");
-        template.putObject("datastore").putObject("pebble");
+        ObjectNode template =
+                (ObjectNode) json.readTree(peer.ctl("follower-template").expectSuccess());
+        ((ObjectNode) template.get("cluster")).put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + peer.clusterPort());
         // Theirs, and refused or replaced here.
         template.putObject("api").putObject("restapi").put("http_listen_multiaddress", "/ip4/0.0.0.0/tcp/1");
         template.putObject("ipfs_connector").putObject("ipfshttp").put("node_multiaddress", "/ip4/127.0.0.1/tcp/1");

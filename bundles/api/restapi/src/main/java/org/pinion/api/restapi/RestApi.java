@@ -100,6 +100,7 @@ public final class RestApi implements HttpApi, PinsetListener, AlertListener, St
         List<Route> all = new ArrayList<>(statusRoutes.syncs());
         all.addAll(new BulkRoutes(parts, executors).routes());
         all.addAll(new StateRoutes(parts, executors).routes());
+        all.add(new FollowerTemplateRoute(parts, this::settings).route());
         all.add(new Route("Events", "GET", "/events", events::read));
         all.add(new Route("OpenApi", "GET", "/openapi.json", this::document));
         // the order is the reference's: it decides between 404 and 405, and that "recover" is no CID

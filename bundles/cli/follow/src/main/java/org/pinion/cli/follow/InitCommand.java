@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.DefaultDatastore;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.Surroundings;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
+import org.pinion.spi.config.FollowerFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -81,24 +83,22 @@ final class InitCommand implements Callable<Integer> {
         }
         local.check();
         Path folder = cluster.folder();
-        Providers.configFiles()
-                .initFromSource(
-                        folder,
-                        Source.address(url, gateway, surroundings),
-                        new InitOptions(
-                                "crdt",
-                                "pebble",
-                                local.ipfs(),
-                                "",
-                                false,
-                                List.of(),
-                                false,
-                                surroundings.environment()));
-        local.write(folder);
+        InitOptions options = new InitOptions(
+                "crdt",
+                DefaultDatastore.choose(surroundings),
+                local.ipfs(),
+                "",
+                false,
+                List.of(),
+                false,
+                surroundings.environment());
+        List<String> notes = Providers.one(FollowerFiles.class, files -> true, "")
+                .initFollower(folder, Source.address(url, gateway, surroundings), local.share(), options);
         PrintStream out = surroundings.out();
         out.println("Identity written to " + folder.resolve("identity.json") + ".");
         out.println("Configuration written to " + folder.resolve("service.json") + ".");
         out.println("Cluster \"" + cluster.name() + "\" follower peer initialized.");
+        notes.forEach(out::println);
         out.println();
         out.println("You can now use \"" + FollowCommand.NAME + " " + cluster.name()
                 + " run\" to start a follower peer for this cluster.");

@@ -14,12 +14,14 @@
 package org.pinion.cli.follow;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.FolderInUse;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClusterClient;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.flow.Cursor;
@@ -33,6 +35,8 @@ import picocli.CommandLine.ParentCommand;
         description = "While the peer does not run, the pins that it knows of are listed as offline.")
 final class ListCommand implements Callable<Integer> {
     private static final String ROW = "%-20s %s %s%n";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final long RETRY_MILLIS = 250;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -43,8 +47,32 @@ final class ListCommand implements Callable<Integer> {
         if (parent.isMissing()) {
             return 1;
         }
-        Map<String, String> environment = parent.surroundings.environment();
-        try (ClusterClient client = new ClusterClient(parent.cluster.api(environment));
+        long start = System.nanoTime();
+        // A peer that is starting or stopping holds the store, but its API does not serve.
+        for (int attempt = 0; ; attempt++) {
+            try {
+                if (!listOnline()) {
+                    StoredPins.forEach(parent, "listing pins", (cid, name) -> print("offline", cid, name));
+                }
+                return 0;
+            } catch (FolderInUse | NotReady e) {
+                if (System.nanoTime() - start >= PATIENCE.toNanos()) {
+                    throw new CommandFailed(
+                            "listing pins: the peer is running, but its API is not ready; look into its log and try again",
+                            e);
+                }
+                if (attempt == 0) {
+                    parent.surroundings.err().println("The peer is starting or stopping; waiting for it...");
+                }
+                Pause.of(RETRY_MILLIS, "the peer");
+            }
+        }
+    }
+
+    /** Returns false if the API cannot be reached. */
+    private boolean listOnline() throws NotReady {
+        boolean printed = false;
+        try (ClusterClient client = new ClusterClient(parent.cluster.api(parent.surroundings.environment()));
                 Cursor<GlobalPinInfo> pins = client.statusAll("", true)) {
             for (GlobalPinInfo pin = pins.next(); pin != null; pin = pins.next()) {
                 for (PeerPinStatus status : pin.peers().values()) {
@@ -53,18 +81,34 @@ final class ListCommand implements Callable<Integer> {
                             status.status().toString().toLowerCase(Locale.ROOT),
                             pin.cid().toString(),
                             pin.name() + error);
+                    printed = true;
                 }
             }
+            return true;
         } catch (ApiException e) {
+            if (printed) {
+                throw new CommandFailed("listing pins: the list is incomplete: " + e.getMessage(), e);
+            }
+            if (e.code() == ErrorCode.UNAVAILABLE.httpStatus()) {
+                throw new NotReady(e);
+            }
             if (e.code() != 0) {
                 throw new CommandFailed(
                         "listing pins: The Peer API seems to be running but returned with code " + e.code() + ": "
                                 + e.getMessage(),
                         e);
             }
-            StoredPins.forEach(parent, "listing pins", (cid, name) -> print("offline", cid, name));
+            return false;
         }
-        return 0;
+    }
+
+    /** The API listens, but a component that the list needs has not started. */
+    private static final class NotReady extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        NotReady(ApiException cause) {
+            super(cause);
+        }
     }
 
     private void print(String status, String cid, String name) {

@@ -13,14 +13,8 @@
  */
 package org.pinion.cli.follow;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.spi.config.FollowerShare;
-import org.pinion.spi.datastore.DurableFiles;
 
 /**
  * What a follower decides for its own machine; it stands in {@code local.json} of the peer's folder.
@@ -39,21 +33,6 @@ record Local(String ipfs, String share) {
             FollowerShare.parse(share);
         } catch (IllegalArgumentException e) {
             throw new CommandFailed("reading --share: " + e.getMessage(), e);
-        }
-    }
-
-    /** Writes what differs from the cluster's configuration, if anything does. */
-    void write(Path folder) throws IOException {
-        List<String> parts = new ArrayList<>();
-        if (!share.isEmpty()) {
-            parts.add("\"cluster\": {\"follower_share\": \"" + share + "\"}");
-        }
-        if (isEmbedded()) {
-            parts.add("\"ipfs_connector\": {\"embedded\": {}}");
-        }
-        if (!parts.isEmpty()) {
-            byte[] json = ("{" + String.join(", ", parts) + "}\n").getBytes(StandardCharsets.UTF_8);
-            DurableFiles.replace(folder.resolve("local.json"), out -> out.write(json));
         }
     }
 }

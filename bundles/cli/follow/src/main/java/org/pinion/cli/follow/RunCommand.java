@@ -16,18 +16,18 @@ package org.pinion.cli.follow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Daemon;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.config.FollowerFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -36,8 +36,9 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "run",
         header = "Runs the follower peer",
-        description = "Waits up to two minutes for the IPFS node, unless it is inside the peer.")
+        description = "Waits up to two minutes each for the gateway of a DNSLink and for the IPFS daemon.")
 final class RunCommand implements Callable<Integer> {
+    private static final Duration GATEWAY_WAIT = Duration.ofMinutes(2);
     private static final int TRIES = 120;
     private static final long IPFS_MILLIS = 1000;
     private static final int LIST_TRIES = 50;
@@ -78,10 +79,10 @@ final class RunCommand implements Callable<Integer> {
         out.println("CTRL-C to stop it.");
         out.flush();
         Map<String, String> flags = new HashMap<>(FollowedCluster.FLAGS);
-        List<Setting> settings =
-                Providers.configFiles().settings(cluster.folder(), parent.surroundings.environment(), flags);
+        List<Setting> settings = TemplateWait.settings(parent.surroundings, cluster, GATEWAY_WAIT);
         awaitIpfs(IpfsNode.of(settings));
         awaitList(cluster.folder());
+        reservePorts(cluster.folder());
         String source = Source.of(cluster.folder());
         // what was just fetched counts for the rest of the start
         boolean fetched = settings.stream().anyMatch(setting -> setting.from().equals(source));
@@ -91,19 +92,20 @@ final class RunCommand implements Callable<Integer> {
         return Daemon.run(parent.surroundings, FollowCommand.NAME, cluster.folder(), flags);
     }
 
-    /** While the peer is down, {@code list} has its folder for a moment. */
-    private static void awaitList(Path folder) {
-        for (int i = 0; i < LIST_TRIES && FolderLock.runningPeer(folder).isPresent(); i++) {
-            pause(LIST_MILLIS, folder);
+    /** Under the lock, because the ports of a peer that already runs would look taken. */
+    private void reservePorts(Path folder) throws IOException {
+        try (FolderLock lock = FolderLock.take(folder, FollowCommand.NAME)) {
+            lock.writePid();
+            Providers.one(FollowerFiles.class, files -> true, "")
+                    .reservePorts(folder, parent.surroundings.environment())
+                    .forEach(parent.surroundings.err()::println);
         }
     }
 
-    private static void pause(long millis, Object awaited) {
-        try {
-            new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailed("waiting for " + awaited + ": stopped", stopped);
+    /** While the peer is down, {@code list} has its folder for a moment. */
+    private static void awaitList(Path folder) {
+        for (int i = 0; i < LIST_TRIES && FolderLock.runningPeer(folder).isPresent(); i++) {
+            Pause.of(LIST_MILLIS, folder);
         }
     }
 
@@ -113,6 +115,7 @@ final class RunCommand implements Callable<Integer> {
         }
         PrintStream out = parent.surroundings.out();
         out.println("Checking if IPFS is online (will wait for 2 minutes)...");
+        out.flush();
         for (int i = 0; !node.isOnline(); i++) {
             if (i == TRIES) {
                 throw new CommandFailed("waiting for " + node.address()
@@ -123,7 +126,7 @@ final class RunCommand implements Callable<Integer> {
                 out.println("waiting for IPFS to become available on " + node.address() + "...");
                 out.flush();
             }
-            pause(IPFS_MILLIS, node);
+            Pause.of(IPFS_MILLIS, node);
         }
     }
 }

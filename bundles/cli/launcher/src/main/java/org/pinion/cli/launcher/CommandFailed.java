@@ -14,7 +14,7 @@
 package org.pinion.cli.launcher;
 
 /** Ends a command with exit status 1 and one line {@code error <doing>: <reason>} on standard error. */
-public final class CommandFailed extends RuntimeException {
+public class CommandFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** What was being done, and why it failed, in one text: {@code loading configurations: open …}. */

@@ -48,7 +48,8 @@ public final class FolderLock implements AutoCloseable {
      *
      * @param dir the peer's folder, made when missing
      * @param program name of the program that takes it, for messages
-     * @throws CommandFailed with the reference's text if somebody has it
+     * @throws FolderInUse if another process has it
+     * @throws CommandFailed if the lock file cannot be used
      */
     public static FolderLock take(Path dir, String program) {
         Path file = dir.resolve("cluster.lock");
@@ -63,13 +64,13 @@ public final class FolderLock implements AutoCloseable {
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (!isLocked(channel)) {
                 channel.close();
-                throw failed(
-                        program,
-                        dir,
-                        "lock " + file + ": someone else has the lock"
-                                + runningPeer(dir)
-                                        .map(process -> " (process " + process.pid() + ")")
-                                        .orElse(""));
+                // The kernel frees the lock when its holder ends. Removing the file would let two processes open one
+                // store.
+                throw new FolderInUse("obtaining execution lock: lock " + file + ": someone else has the lock"
+                        + runningPeer(dir)
+                                .map(process -> " (process " + process.pid() + ")")
+                                .orElse("")
+                        + ". Another process is using this folder: stop it, or wait until it has ended.");
             }
             return new FolderLock(file, pid, channel);
         } catch (AccessDeniedException e) {

@@ -72,7 +72,9 @@ class FolderLockTest {
             assertThat(lines.readLine()).isEqualTo("held");
             assertThatThrownBy(() -> FolderLock.take(dir, "program"))
                     .hasMessageContaining("lock " + dir.resolve("cluster.lock")
-                            + ": someone else has the lock (process " + holder.pid() + ")");
+                            + ": someone else has the lock (process " + holder.pid() + ")")
+                    .isInstanceOf(FolderInUse.class)
+                    .hasMessageNotContaining("remove");
             holder.destroyForcibly().waitFor();
             FolderLock.take(dir, "program").close();
         } finally {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.DefaultDatastore;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.GoText;
 import org.pinion.cli.launcher.Prompt;
@@ -58,9 +59,9 @@ final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--datastore",
-            defaultValue = "pebble",
-            description = "datastore: badger, badger3, leveldb, pebble (all mean rocksdb), rocksdb, mvstore")
-    private String datastore = "pebble";
+            description = "datastore: badger, badger3, leveldb, pebble (all mean rocksdb), rocksdb, mvstore; by default"
+                    + " pebble, or mvstore on a platform without RocksDB")
+    private @Nullable String datastore;
 
     @Option(
             names = "--ipfs",
@@ -124,6 +125,18 @@ final class InitCommand implements Callable<Integer> {
         return addresses;
     }
 
+    private String chooseDatastore() {
+        // With a source URL the fetched configuration names the datastore.
+        boolean isFetched = !arguments.isEmpty();
+        if (datastore == null && !isFetched) {
+            return DefaultDatastore.choose(program.surroundings);
+        }
+        if (isFetched || !DefaultDatastore.PORTABLE.equals(datastore)) {
+            DefaultDatastore.warnWithoutRocksDb(program.surroundings);
+        }
+        return datastore == null ? "pebble" : datastore;
+    }
+
     private int make(Path folder, List<Multiaddr> addresses, boolean overwrite) throws IOException {
         Map<String, String> environment = new HashMap<>(program.surroundings.environment());
         String secret = "";
@@ -136,8 +149,8 @@ final class InitCommand implements Callable<Integer> {
                 environment.put(SECRET, ""); // an empty answer is an open network, whatever the environment says
             }
         }
-        InitOptions options =
-                new InitOptions(consensus, datastore, ipfs, secret, randomPorts, addresses, overwrite, environment);
+        InitOptions options = new InitOptions(
+                consensus, chooseDatastore(), ipfs, secret, randomPorts, addresses, overwrite, environment);
         InitResult result = arguments.isEmpty()
                 ? Providers.configFiles().init(folder, options)
                 : Providers.configFiles().initFromSource(folder, arguments.get(0), options);

@@ -22,6 +22,8 @@ import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.config.FollowerTemplate;
+import org.pinion.spi.config.FollowerTemplates;
 import org.pinion.spi.flow.Cursor;
 
 /** The members, as this peer's own services tell them. For one thread. */
@@ -68,5 +70,10 @@ record LocalPeers(Services services) implements PeerCalls {
     @Override
     public List<SettingDifference> compareSettings(PeerId peer) {
         return Answers.await(members().compareSettings(peer));
+    }
+
+    @Override
+    public FollowerTemplate followerTemplate() {
+        return Answers.await(services.get(FollowerTemplates.class).create());
     }
 }

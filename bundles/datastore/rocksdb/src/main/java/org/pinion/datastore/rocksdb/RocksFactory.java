@@ -16,17 +16,34 @@ package org.pinion.datastore.rocksdb;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.pinion.spi.datastore.DatastoreFactory;
+import org.pinion.spi.datastore.NativeEngine;
 import org.pinion.spi.datastore.Salvageable;
+import org.rocksdb.util.Environment;
 
 /** Opens the store on a plain class path. */
-public final class RocksFactory implements DatastoreFactory, Salvageable {
+public final class RocksFactory implements DatastoreFactory, NativeEngine, Salvageable {
     /** For the service loader. */
     public RocksFactory() {}
 
     @Override
     public String name() {
         return "rocksdb";
+    }
+
+    @Override
+    public boolean hasLibrary() {
+        String library;
+        try {
+            library = Environment.getJniLibraryFileName("rocksdb");
+        } catch (UnsupportedOperationException unknownPlatform) {
+            return false;
+        }
+        // RocksDB names the library for x86-64 for every CPU that it does not know.
+        boolean wrongCpu =
+                library.contains("linux64") && !Set.of("amd64", "x86_64").contains(System.getProperty("os.arch"));
+        return !wrongCpu && Environment.class.getResource("/" + library) != null;
     }
 
     @Override

@@ -1,0 +1,84 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.FollowerTemplate;
+import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/**
+ * The only route that reveals the cluster secret. It serves authenticated users or, on an API without credentials, clients on
+ * this machine, and never a web page. It is a POST because browsers send {@code Origin} with every POST, also after DNS
+ * rebinding, and because the default CORS rules let every page read the response to a GET.
+ */
+final class FollowerTemplateRoute {
+    private static final List<String> PROXY_HEADERS =
+            List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-real-ip", "via");
+
+    private final Part<FollowerTemplates> templates;
+    private final Supplier<HttpSettings> settings;
+
+    FollowerTemplateRoute(Parts parts, Supplier<HttpSettings> settings) {
+        this.templates = parts.of(FollowerTemplates.class);
+        this.settings = settings;
+    }
+
+    Route route() {
+        return new Route("FollowerTemplate", "POST", "/config/follower-template", this::handle);
+    }
+
+    private CompletionStage<Void> handle(Exchange exchange) {
+        Exchange.Request request = exchange.request();
+        if (request.header("origin").isPresent()) {
+            throw forbidden("is never sent to a web page; use ipfs-cluster-ctl follower-template");
+        }
+        if (settings.get().credentials().isEmpty() && !isLocal(request)) {
+            throw forbidden("this API has no basic_auth_credentials; run the command on the peer's machine, against a"
+                    + " loopback address or a Unix socket");
+        }
+        exchange.header("Cache-Control", "no-store");
+        return Replies.later(exchange, templates.call(FollowerTemplates::create), FollowerTemplateRoute::write);
+    }
+
+    /** The client of a Unix socket has no address; that of a libp2p stream is a peer id. */
+    static boolean isLocal(Exchange.Request request) {
+        String remote = request.remote();
+        boolean sameMachine = remote.isEmpty() || remote.startsWith("127.") || remote.equals("::1");
+        return sameMachine && PROXY_HEADERS.stream().noneMatch(request.headers()::containsKey);
+    }
+
+    private static ClusterException forbidden(String reason) {
+        return new ClusterException(
+                ErrorCode.FORBIDDEN, "the follower template contains the cluster secret and " + reason);
+    }
+
+    private static void write(JsonBuffer out, FollowerTemplate template) {
+        out.raw("{\"template\":").string(template.json()).raw(",\"warnings\":[");
+        String separator = "";
+        for (String warning : template.warnings()) {
+            out.raw(separator).string(warning);
+            separator = ",";
+        }
+        out.raw("]}");
+    }
+}

@@ -1,0 +1,38 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.follow;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.pinion.cli.launcher.CommandFailed;
+
+/** The pause between two attempts of a command that polls another process. */
+final class Pause {
+    private Pause() {}
+
+    /**
+     * Blocks for that long.
+     *
+     * @param awaited named in the error
+     * @throws CommandFailed if the thread is interrupted
+     */
+    static void of(long millis, Object awaited) {
+        try {
+            new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailed("waiting for " + awaited + ": stopped", stopped);
+        }
+    }
+}

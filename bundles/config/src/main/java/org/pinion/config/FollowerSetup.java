@@ -1,0 +1,45 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.pinion.spi.config.ConfigFiles.InitOptions;
+import org.pinion.spi.config.FollowerFiles;
+
+/** The files of a follower, for programs without a framework. */
+public final class FollowerSetup implements FollowerFiles {
+    /** For {@code ServiceLoader}. */
+    public FollowerSetup() {}
+
+    @Override
+    public List<String> initFollower(Path folder, String url, String share, InitOptions options) throws IOException {
+        return new NewFiles(folder, options).follower(url, share);
+    }
+
+    @Override
+    public List<String> reservePorts(Path folder, Map<String, String> environment) throws IOException {
+        Path root = folder.toAbsolutePath().normalize();
+        ServiceFile.Raw raw;
+        try {
+            raw = Follower.rules(Follower.template(root, true, new ArrayList<>()), root, environment);
+        } catch (IllegalArgumentException faulty) {
+            return List.of(); // the check of the configuration that follows reports it
+        }
+        return new FollowerPorts(root, environment, Document.copyOf(raw.json())).reserve();
+    }
+}
