@@ -39,6 +39,7 @@ if [ ${#paths[@]} -eq 0 ]; then
         [ ! -e "$path" ] || paths+=("$path")
     done
 fi
+[ ${#paths[@]} -gt 0 ] || { echo "demo: name a file or folder to add" >&2 && exit 1; }
 for path in "${paths[@]}"; do
     [ -e "$path" ] || { echo "demo: no such file or folder: $path" >&2 && exit 1; }
 done
@@ -165,7 +166,7 @@ cids=()
 for path in "${paths[@]}"; do
     say "adding $path to peer0"
     cids+=("$(peer_ctl 0 add -r --name "$(basename "$path")" --quieter "$path" | tail -n 1)")
-    echo "${cids[-1]}"
+    echo "${cids[${#cids[@]} - 1]}"
 done
 for cid in "${cids[@]}"; do
     wait_for 120 "$cid pinned on all three peers" pinned_on_all "$cid"

@@ -18,7 +18,8 @@ set -euo pipefail
 wanted=${1:?how many replicas are to be left?}
 shift
 options=("$@")
-kube() { kubectl "${options[@]}" "$@"; }
+# With set -u, bash before 4.4 treats an empty array as unset.
+kube() { kubectl ${options[@]+"${options[@]}"} "$@"; }
 first() { kube exec ipfs-cluster-0 -- "$@"; }
 
 replicas=$(kube get statefulset ipfs-cluster --output jsonpath='{.spec.replicas}')

@@ -66,15 +66,26 @@ if [ -x "$home/jre/bin/java" ]; then
 elif [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
     java=$JAVA_HOME/bin/java
 elif hash java 2>/dev/null; then
-    java=${BASH_CMDS[java]}
+    java=$(hash -t java)
 else
     echo "$program: no Java found: install a JDK 17 or newer, or set JAVA_HOME" >&2
     exit 1
 fi
-[ -L "$java" ] && java=$(readlink -f -- "$java")
+
+# A JDK's own launcher has a release file one folder up. Anything else is a shim (jenv, asdf, mise, /usr/bin/java on macOS),
+# which picks the program by the name that it is called with and must therefore keep that name.
+launcher=$java
+[ ! -L "$java" ] || launcher=$(readlink -f -- "$java" 2>/dev/null)
+java_home=${launcher%/bin/java}
+if [ -f "$java_home/release" ]; then
+    java=$launcher
+else
+    launcher=
+    java_home=$("$java" -XshowSettings:properties -version 2>&1 </dev/null | sed -n 's/^ *java\.home = //p')
+fi
 
 release=
-{ read -r -d '' release <"${java%/bin/java}/release"; } 2>/dev/null || true
+{ read -r -d '' release <"$java_home/release"; } 2>/dev/null || true
 java_version=17
 [[ $release =~ JAVA_VERSION=\"([0-9]+) ]] && java_version=${BASH_REMATCH[1]}
 if ((java_version < 17)); then
@@ -96,7 +107,9 @@ program_jvm=(-XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr "${program_jv
     -Dpinion.home="$home" -Dpinion.cache="$cache" -Dpicocli.disable.closures=true -cp "$home/lib/programs/$base.jar")
 
 # A link named like the program gives the process its name.
-if [ -x "$link" ] || { mkdir -p "$cache/bin" && ln -sf "$java" "$link"; } 2>/dev/null; then
+if [ -z "$launcher" ]; then
+    mkdir -p "$cache" 2>/dev/null
+elif [ -x "$link" ] || { mkdir -p "$cache/bin" && ln -sf "$launcher" "$link"; } 2>/dev/null; then
     command=("$link")
 fi
 
