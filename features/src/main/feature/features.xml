@@ -84,7 +84,8 @@
     <bundle start-level="90">mvn:org.apache.karaf.config/org.apache.karaf.config.command/${karaf.version}</bundle>
     <bundle start-level="90">mvn:org.apache.karaf.features/org.apache.karaf.features.command/${karaf.version}</bundle>
     <bundle start-level="90">mvn:org.apache.karaf.service/org.apache.karaf.service.core/${karaf.version}</bundle>
-    <bundle start-level="90">mvn:org.apache.karaf.log/org.apache.karaf.log.core/${karaf.version}</bundle>
+    <!-- Before the components, so that log:display has the entries of the start. -->
+    <bundle start-level="55">mvn:org.apache.karaf.log/org.apache.karaf.log.core/${karaf.version}</bundle>
     <bundle start-level="90">mvn:org.apache.karaf.system/org.apache.karaf.system.core/${karaf.version}</bundle>
   </feature>
 
