@@ -30,12 +30,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
-import java.util.Set;
 import org.bouncycastle.asn1.ASN1EncodableVector;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -47,7 +45,6 @@ import org.bouncycastle.asn1.x509.TBSCertificate;
 import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.pinion.ipld.multiformats.PublicKey;
 
 /**
  * The certificate of a host: self-signed, with a fresh key, and an extension signed by the identity key. Immutable.
@@ -104,44 +101,5 @@ record HostCertificate(X509Certificate certificate, PrivateKey key) {
     private static X509Certificate parse(byte[] der) throws CertificateException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
-    }
-
-    /**
-     * Checks what a peer presented.
-     *
-     * @return the proved identity key
-     * @throws CertificateException if it is not one valid, self-signed certificate with a good key extension
-     */
-    static PublicKey verify(X509Certificate[] chain) throws CertificateException {
-        if (chain.length != 1) {
-            throw new CertificateException("the peer sent " + chain.length + " certificates instead of one");
-        }
-        X509Certificate certificate = chain[0];
-        certificate.checkValidity();
-        try {
-            certificate.verify(certificate.getPublicKey());
-        } catch (GeneralSecurityException e) {
-            throw new CertificateException("the certificate is not signed by itself: " + e.getMessage(), e);
-        }
-        Set<String> critical = certificate.getCriticalExtensionOIDs();
-        if (critical != null && critical.stream().anyMatch(oid -> !oid.equals(KeyProof.OID) && !known(oid))) {
-            throw new CertificateException("the certificate has an unknown critical extension");
-        }
-        byte[] wrapped = certificate.getExtensionValue(KeyProof.OID);
-        if (wrapped == null) {
-            throw new CertificateException("the certificate has no key extension");
-        }
-        byte[] value;
-        try {
-            value = ASN1OctetString.getInstance(wrapped).getOctets();
-        } catch (IllegalArgumentException e) {
-            throw new CertificateException("malformed key extension", e);
-        }
-        return KeyProof.decode(value).verify(certificate.getPublicKey().getEncoded());
-    }
-
-    /** Extensions of X.509 itself: they say nothing that matters here. */
-    private static boolean known(String oid) {
-        return oid.startsWith("2.5.29.");
     }
 }

@@ -51,7 +51,7 @@ public final class PeerCheck extends X509ExtendedTrustManager {
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-        PublicKey key = HostCertificate.verify(chain);
+        PublicKey key = PeerCertificate.verify(chain);
         PeerId peer = PeerId.of(key);
         if (expected.isPresent() && !expected.get().equals(peer)) {
             wrongPeer = peer;

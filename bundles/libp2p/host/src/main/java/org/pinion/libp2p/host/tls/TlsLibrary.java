@@ -65,7 +65,10 @@ enum TlsLibrary {
             }
         }
     },
-    /** For platforms without that library. */
+    /**
+     * For platforms without that library. It parses certificates itself and refuses those with an empty issuer, so dials to
+     * such peers fall back to Noise.
+     */
     JAVA {
         @Override
         SslHandler handler(
