@@ -142,6 +142,56 @@ class QuicTest {
         assertThat(readAll(stream)).hasSize(100_000);
     }
 
+    /** Helia does this to a bitswap stream after ten idle seconds; all that arrives of it is STOP_SENDING. */
+    @Test
+    void writesFailAfterThePeerHasEndedItsDataAndThenResetTheStream() throws IOException {
+        Host a = quic();
+        Host b = quic();
+        CompletableFuture<Stream> accepted = new CompletableFuture<>();
+        b.handle(ECHO, accepted::complete);
+        Stream stream = await(connect(a, b).newStream(List.of(ECHO)));
+        await(stream.write(ByteBuffer.allocate(1)));
+        await(await(accepted).closeWrite());
+        assertThat(await(stream.read())).isEmpty();
+
+        await(accepted).reset(Stream.RESET_NONE);
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 1000; i++) {
+                        await(stream.write(ByteBuffer.allocate(100_000)));
+                    }
+                })
+                .cause()
+                .isInstanceOfSatisfying(
+                        NetworkException.class,
+                        error -> assertThat(error.reason()).isEqualTo(Reason.RESET));
+    }
+
+    @Test
+    void flowControlIsNotMistakenForAResetAfterThePeerHasEndedItsData() throws IOException {
+        Host a = quic();
+        Host b = quic();
+        CompletableFuture<Stream> accepted = new CompletableFuture<>();
+        b.handle(ECHO, accepted::complete);
+        Stream stream = echo(a, b);
+        stream.closeWrite();
+        Stream other = await(accepted);
+        assertThat(await(other.read())).isEmpty();
+
+        // More than the windows of stream and connection, so the sender is blocked many times.
+        long total = 0;
+        for (int round = 0; round < 3; round++) {
+            CompletableFuture<Void> written =
+                    other.write(ByteBuffer.allocate(15_000_000)).toCompletableFuture();
+            while (total < (round + 1) * 15_000_000L) {
+                total += await(stream.read()).orElseThrow().remaining();
+            }
+            await(written);
+        }
+
+        assertThat(total).isEqualTo(45_000_000);
+    }
+
     @Test
     void aSenderWaitsForItsReader() throws IOException {
         Host a = quic();

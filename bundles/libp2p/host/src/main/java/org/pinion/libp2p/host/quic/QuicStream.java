@@ -14,6 +14,7 @@
 package org.pinion.libp2p.host.quic;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -186,8 +187,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter implements RawStream
             reset(Stream.RESET_RESOURCE_LIMIT, error);
             return CompletableFuture.failedFuture(error);
         }
-        if (!data.hasRemaining() || done) {
+        if (!data.hasRemaining()) {
             return CompletableFuture.completedFuture(null);
+        } else if (done) {
+            return CompletableFuture.failedFuture(stoppedError());
         }
         CompletableFuture<Void> written = new CompletableFuture<>();
         sending.add(data, written);
@@ -229,13 +232,19 @@ final class QuicStream extends ChannelInboundHandlerAdapter implements RawStream
         ByteBuf piece = channel.alloc().directBuffer(count, Math.max(1, count));
         List<CompletableFuture<Void>> finished = sending.take(count, piece);
         boolean last = closing != null && sending.isEmpty();
-        channel.writeAndFlush(new DefaultQuicStreamFrame(piece, last))
-                .addListener(sent -> onSent(finished, last, sent.cause()));
+        ChannelFuture sent = channel.writeAndFlush(new DefaultQuicStreamFrame(piece, last));
+        if (!sent.isDone() && ended && channel.bytesBeforeUnwritable() > 0) {
+            // quiche forgets a stream after the peer's FIN and STOP_SENDING, and Netty then queues writes for ever
+            // (netty/netty#15924). A write that waits for flow control leaves no capacity.
+            onSent(finished, last, new ChannelOutputShutdownException("STOP_SENDING"));
+        } else {
+            sent.addListener(result -> onSent(finished, last, result.cause()));
+        }
     }
 
     private void onSent(List<CompletableFuture<Void>> finished, boolean last, @Nullable Throwable error) {
         queued = false;
-        // a peer that takes no more data may still have some for us, so that is no failure of the stream
+        // After STOP_SENDING the peer may still have data for us, so only the writes fail, not the stream.
         boolean refused = error instanceof ChannelOutputShutdownException;
         if (error != null && !refused) {
             fail(session.describe(error));
@@ -246,12 +255,16 @@ final class QuicStream extends ChannelInboundHandlerAdapter implements RawStream
             return;
         }
         done |= last || refused;
-        if (done) {
-            sending.drop().forEach(write -> write.complete(null));
-        } else if (!sending.isEmpty() || closing != null) {
-            enqueue();
+        if (refused) {
+            NetworkException stopped = stoppedError();
+            finished.forEach(write -> write.completeExceptionally(stopped));
+            sending.fail(stopped);
+        } else {
+            if (!done && (!sending.isEmpty() || closing != null)) {
+                enqueue();
+            }
+            finished.forEach(write -> write.complete(null));
         }
-        finished.forEach(write -> write.complete(null));
         if (done && closing != null) {
             closing.complete(null);
         }
@@ -321,6 +334,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter implements RawStream
         if (done && ended) {
             channel.close();
         }
+    }
+
+    private NetworkException stoppedError() {
+        return NetworkException.reset("the peer has stopped reading " + this, Stream.RESET_NONE);
     }
 
     private NetworkException closedError() {
