@@ -46,7 +46,7 @@ final class ClusterSection {
                             .hidden(),
                     bool("leave_on_shutdown", false).about("leave the cluster whenever the peer stops"),
                     addresses("listen_multiaddress", "/ip4/0.0.0.0/tcp/9096", "/ip4/0.0.0.0/udp/9096/quic")
-                            .about("where the cluster host listens; QUIC addresses are passed over")
+                            .about("where the cluster host listens: TCP, WebSocket and, without a secret, quic-v1")
                             .required()
                             .notEmpty("cluster.listen_multiaddress is undefined")
                             .hasTcp("cluster.listen_multiaddress has no address that can be listened on"),

@@ -63,9 +63,13 @@ public final class PeerFiles implements ConfigFiles {
                 ForeignData.look(loaded, store.get(), daemon, notes);
             }
         }
+        if (loaded.faults().isEmpty() && flags.containsKey(DaemonFlags.DAEMON)) {
+            loaded.faults().addAll(UnsupportedListenAddresses.faults(loaded, selection));
+        }
         boolean isFine = loaded.faults().isEmpty();
         if (isFine && flags.containsKey(DaemonFlags.DAEMON)) {
             UnauthenticatedListeners.of(loaded, selection).forEach(finding -> notes.add("warning: " + finding.line()));
+            UnsupportedListenAddresses.warnings(loaded, selection).forEach(line -> notes.add("warning: " + line));
         }
         return new Reading(
                 loaded.faults(), notes, selection.listeners(), isFine ? store : Optional.empty(), selection.needed());

@@ -323,8 +323,12 @@ final class Selection {
     }
 
     private static void addListeners(List<Listener> listeners, String label, List<String> addresses) {
+        boolean isHost = label.equals("cluster") || label.equals("ipfs_connector.embedded");
         for (String text : addresses) {
             Multiaddr address = Multiaddr.parse(text);
+            if (isHost && !UnsupportedListenAddresses.isBound(address)) {
+                continue;
+            }
             if (address.has("tcp") || address.has("unix")) {
                 listeners.add(new Listener(label, address));
             }

@@ -57,6 +57,8 @@ public final class Listeners {
 
     private static final long SECRET_WARNING_NANOS = Duration.ofMinutes(10).toNanos();
     private static final int MAX_WARNED = 256;
+    private static final String UNSUPPORTED =
+            "not supported, need /ip4/… or /ip6/… with /tcp/…, /tcp/…/ws or /udp/…/quic-v1";
 
     private final EventLoopGroup group;
     private final ThreadFactory threads;
@@ -177,29 +179,40 @@ public final class Listeners {
     }
 
     /**
-     * Binds addresses; one good one is enough, unsupported transports are skipped.
+     * Binds addresses; one good one is enough, and those that are unsupported or cannot be bound are logged.
      *
      * @throws IOException if there are addresses and none could be bound
      */
     public void bind(List<Multiaddr> addresses) throws IOException {
         List<String> failures = new ArrayList<>();
         List<Multiaddr> possible = new ArrayList<>();
+        List<Multiaddr> unsupported = new ArrayList<>();
         for (Multiaddr address : addresses) {
             Optional<Target> quic = Addresses.quicTarget(address);
             if (Addresses.target(address)
                     .or(() -> quic)
                     .filter(Listeners::isPossible)
                     .isEmpty()) {
-                LOG.debug("not listening on {}: only /ip4 and /ip6 with TCP, WebSocket or QUIC are supported", address);
-                failures.add(
-                        address + ": not supported, need /ip4/… or /ip6/… with /tcp/…, /tcp/…/ws or /udp/…/quic-v1");
+                failures.add(address + ": " + UNSUPPORTED);
+                unsupported.add(address);
             } else if (quic.isEmpty() || startQuic(address, failures)) {
                 possible.add(address.withoutPeerId());
             }
         }
-        ListenSocket.of(possible).forEach(socket -> open(socket, failures));
+        List<String> unbound = new ArrayList<>();
+        ListenSocket.of(possible).forEach(socket -> open(socket, unbound));
+        failures.addAll(unbound);
         if (!addresses.isEmpty() && addresses().isEmpty()) {
             throw new IOException("cannot listen on any address: " + String.join("; ", failures));
+        }
+        unbound.forEach(failure -> LOG.warn("not listening on {}", failure));
+        for (Multiaddr address : unsupported) {
+            if (address.has("quic")) {
+                // The default configuration of a cluster peer has such an address, so it is no reason for a warning.
+                LOG.info("not listening on {}: the draft version of QUIC is not supported", address);
+            } else {
+                LOG.warn("not listening on {}: {}", address, UNSUPPORTED);
+            }
         }
     }
 
@@ -234,7 +247,6 @@ public final class Listeners {
             return;
         }
         failures.add(socket.bind() + ": " + bound.cause().getMessage());
-        LOG.debug("not listening on {}: {}", socket.bind(), bound.cause().getMessage());
         // a machine without IPv6 still has the others
         List<Multiaddr> others = socket.serves().stream()
                 .filter(address -> !address.equals(socket.bind()))

@@ -1,0 +1,118 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.pinion.ipld.multiformats.Multiaddr;
+
+/** Finds the listen addresses that a libp2p host skips, so that {@code config check} can report them. Pure. */
+final class UnsupportedListenAddresses {
+    private static final String CLUSTER = "cluster";
+    private static final String QUIC = "udp/quic-v1";
+
+    /** The key with the addresses of a host, by section. */
+    private static final Map<String, String> KEYS = Map.of(
+            CLUSTER,
+            "listen_multiaddress",
+            "ipfs_connector.embedded",
+            "listen_multiaddresses",
+            "api.restapi",
+            "libp2p_listen_multiaddress",
+            "api.pinsvcapi",
+            "libp2p_listen_multiaddress");
+
+    /** What a host binds above an IP address; {@code Listeners} in libp2p/host decides the same at the start. */
+    private static final Set<String> TRANSPORTS = Set.of("tcp", "tcp/ws", QUIC);
+
+    private static final String SUPPORTED = "use /ip4 or /ip6 with /tcp/PORT, /tcp/PORT/ws or /udp/PORT/quic-v1";
+
+    private UnsupportedListenAddresses() {}
+
+    /** Returns a warning for each skipped address of a configuration without faults. */
+    static List<String> warnings(Loaded loaded, Selection selection) {
+        boolean isPrivate = !loaded.values(CLUSTER).text("secret").isEmpty();
+        List<String> warnings = new ArrayList<>();
+        for (String section : hosts(selection)) {
+            for (Multiaddr address : addresses(loaded, section)) {
+                String transport = transport(address);
+                String start = section + "." + KEYS.get(section) + ": " + address;
+                if (section.equals(CLUSTER) && transport.equals(QUIC) && isPrivate) {
+                    warnings.add(start + " is ignored, because QUIC does not work with cluster.secret");
+                } else if (!isSupported(address) && !isWrittenByInit(section, transport)) {
+                    warnings.add(start + " is not supported and is ignored; " + SUPPORTED);
+                }
+            }
+        }
+        return warnings;
+    }
+
+    /** Returns a fault for each host that cannot start because it supports none of its addresses. */
+    static List<String> faults(Loaded loaded, Selection selection) {
+        List<String> faults = new ArrayList<>();
+        for (String section : hosts(selection)) {
+            List<Multiaddr> addresses = addresses(loaded, section);
+            if (!addresses.isEmpty() && addresses.stream().noneMatch(UnsupportedListenAddresses::isSupported)) {
+                faults.add(loaded.origin() + ": " + section + "." + KEYS.get(section) + ": none of " + addresses
+                        + " is supported; " + SUPPORTED);
+            }
+        }
+        return faults;
+    }
+
+    /** True if a host opens a socket for this address. */
+    static boolean isBound(Multiaddr address) {
+        return TRANSPORTS.contains(transport(address));
+    }
+
+    /** An address that ends in {@code /p2p/ID/p2p-circuit} asks for a reservation at that relay. */
+    private static boolean isSupported(Multiaddr address) {
+        return isBound(address) || ("/" + protocols(address)).endsWith("/p2p/p2p-circuit");
+    }
+
+    /** Every file that Pinion or the reference writes has an address of draft QUIC, which neither of them uses. */
+    private static boolean isWrittenByInit(String section, String transport) {
+        return section.equals(CLUSTER) && transport.equals("udp/quic");
+    }
+
+    private static List<String> hosts(Selection selection) {
+        List<String> sections = new ArrayList<>(List.of(CLUSTER));
+        selection.active().values().stream()
+                .map(ActiveSection::label)
+                .filter(label -> KEYS.containsKey(label) && !label.equals(CLUSTER))
+                .forEach(sections::add);
+        return sections;
+    }
+
+    private static List<Multiaddr> addresses(Loaded loaded, String section) {
+        return loaded.values(section).texts(KEYS.getOrDefault(section, "")).stream()
+                .map(Multiaddr::parse)
+                .toList();
+    }
+
+    /** The protocols above the IP address, such as {@code tcp/ws}; empty if the address does not begin with one. */
+    private static String transport(Multiaddr address) {
+        String protocols = protocols(address);
+        return protocols.startsWith("ip4/") || protocols.startsWith("ip6/") ? protocols.substring(4) : "";
+    }
+
+    private static String protocols(Multiaddr address) {
+        return address.withoutPeerId().components().stream()
+                .map(part -> part.protocol().text())
+                .collect(Collectors.joining("/"));
+    }
+}
