@@ -383,8 +383,10 @@ public final class Dials implements PeerDial.Sockets {
     }
 
     @Override
-    public CompletableFuture<MuxedConnection> upgrade(Channel channel, PeerId peer, Multiaddr address) {
-        CompletableFuture<MuxedConnection> result = upgrader.outbound(channel, peer, address, limits.timeout());
+    public CompletableFuture<MuxedConnection> upgrade(
+            Channel channel, PeerId peer, Multiaddr address, boolean noiseFirst) {
+        CompletableFuture<MuxedConnection> result =
+                upgrader.outbound(channel, peer, address, limits.timeout(), noiseFirst);
         channel.config().setAutoRead(true);
         return result;
     }
@@ -405,11 +407,11 @@ public final class Dials implements PeerDial.Sockets {
     }
 
     @Override
-    public CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer) {
+    public CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer, boolean noiseFirst) {
         Multiaddr relay = Addresses.relay(address).orElseThrow();
         PeerId id = relay.peerId().orElseThrow();
         Multiaddr at = relay.withoutPeerId();
         return owner.openCircuit(id, at.isEmpty() ? List.of() : List.of(at), peer)
-                .thenCompose(circuit -> upgrader.overRelay(circuit, Optional.of(peer), limits.timeout()));
+                .thenCompose(circuit -> upgrader.overRelay(circuit, Optional.of(peer), limits.timeout(), noiseFirst));
     }
 }

@@ -54,7 +54,7 @@ final class PeerDial {
         ChannelFuture connect(InetSocketAddress socket, boolean fromOwnPort);
 
         /** Sets up a connected channel; see {@link Upgrader#outbound}. */
-        CompletableFuture<MuxedConnection> upgrade(Channel channel, PeerId peer, Multiaddr address);
+        CompletableFuture<MuxedConnection> upgrade(Channel channel, PeerId peer, Multiaddr address, boolean noiseFirst);
 
         /** Connects over QUIC, until the future is cancelled. */
         CompletableFuture<MuxedConnection> overQuic(InetSocketAddress socket, PeerId peer);
@@ -63,7 +63,7 @@ final class PeerDial {
         boolean isDialable(Multiaddr address);
 
         /** Connects over a relay. */
-        CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer);
+        CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer, boolean noiseFirst);
 
         /** Whether a socket may be opened. */
         default boolean allows(PeerId peer, Multiaddr address, InetAddress ip) {
@@ -111,6 +111,10 @@ final class PeerDial {
     private boolean started;
     private int running;
     private long begunNanos;
+
+    /** Set when a TLS handshake with the peer has failed: later attempts of this dial propose Noise first. */
+    private boolean noiseFirst;
+
     private @Nullable ScheduledFuture<?> headStart;
 
     PeerDial(PeerId peer, List<Multiaddr> addresses, Sockets sockets, BackOff backOff, EventExecutor loop) {
@@ -253,11 +257,14 @@ final class PeerDial {
     private void dialOverRelay(Multiaddr address) {
         running++;
         sockets.tried(System.nanoTime() - begunNanos);
-        sockets.overRelay(address, peer)
+        sockets.overRelay(address, peer, noiseFirst)
                 .whenComplete((connection, error) -> loop.execute(() -> {
                     running--;
                     if (connection != null) {
                         finish(connection, null);
+                    } else if (TlsFailedException.is(error) && !result.isDone()) {
+                        noiseFirst = true;
+                        dialOverRelay(address);
                     } else {
                         failed(address, error);
                     }
@@ -298,10 +305,11 @@ final class PeerDial {
         ChannelFuture connecting = sockets.connect(attempt.socket(), fromOwnPort);
         Channel channel = connecting.channel();
         channels.add(channel);
+        boolean withNoise = noiseFirst;
         connecting.addListener(done -> {
             if (done.isSuccess()) {
                 // on the loop of the channel, so that no byte is read before the handlers are there
-                sockets.upgrade(channel, peer, attempt.address())
+                sockets.upgrade(channel, peer, attempt.address(), withNoise)
                         .whenComplete((connection, error) -> loop.execute(() -> {
                             channels.remove(channel);
                             onDone(attempt, fromOwnPort, connection, error);
@@ -336,6 +344,9 @@ final class PeerDial {
         if (connection != null) {
             finish(connection, null);
         } else if (error != null && fromOwnPort && !result.isDone() && isOfOwnPort(error)) {
+            connect(attempt, false);
+        } else if (TlsFailedException.is(error) && !result.isDone()) {
+            noiseFirst = true;
             connect(attempt, false);
         } else if (error != null) {
             failed(attempt.address(), error);

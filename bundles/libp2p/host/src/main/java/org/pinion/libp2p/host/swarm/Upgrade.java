@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,19 +51,26 @@ final class Upgrade {
     private final Upgrader.Settings settings;
     private final Upgrader.Events events;
     private final Optional<PeerId> expected;
+    private final List<SecureChannel> secureChannels;
     private final CompletableFuture<MuxedConnection> result = new CompletableFuture<>();
     private String label = "";
     private String step = "the protocol negotiation";
     private String security = "";
     private boolean webSocket;
+    private boolean inTlsHandshake;
     private @Nullable Channel channel;
     private @Nullable ScheduledFuture<?> timer;
 
-    Upgrade(Upgrader.Shared shared, Optional<PeerId> expected) {
+    Upgrade(Upgrader.Shared shared, Optional<PeerId> expected, boolean noiseFirst) {
         this.shared = shared;
         this.settings = shared.settings();
         this.events = shared.events();
         this.expected = expected;
+        this.secureChannels = noiseFirst
+                ? settings.secureChannels().stream()
+                        .sorted(Comparator.comparing(secure -> secure != SecureChannel.NOISE))
+                        .toList()
+                : settings.secureChannels();
     }
 
     CompletableFuture<MuxedConnection> start(Channel newChannel, Multiaddr address, Duration timeout) {
@@ -134,9 +142,7 @@ final class Upgrade {
                 "security",
                 new ConnectionNegotiation(
                         expected.isPresent(),
-                        settings.secureChannels().stream()
-                                .map(SecureChannel::protocol)
-                                .toList(),
+                        secureChannels.stream().map(SecureChannel::protocol).toList(),
                         new SecurityAgreed()));
     }
 
@@ -152,6 +158,7 @@ final class Upgrade {
                     new SecureSettings(expected.isPresent(), settings.key(), expected, List.of(YamuxSession.PROTOCOL));
             if (protocol.equals(SecureChannel.TLS.protocol())) {
                 step = "the TLS handshake";
+                inTlsHandshake = true;
                 shared.tls().start(ctx, secure, new ChannelSecured());
             } else {
                 step = "the Noise handshake";
@@ -183,6 +190,7 @@ final class Upgrade {
     private final class ChannelSecured implements SecureOutcome {
         @Override
         public void secured(ChannelHandlerContext ctx, Secured secured) {
+            inTlsHandshake = false;
             if (secured.muxer().isPresent()) {
                 startSession(ctx, secured);
                 return;
@@ -284,12 +292,21 @@ final class Upgrade {
 
     private void fail(NetworkException error) {
         cancelTimer();
-        if (result.completeExceptionally(new NetworkException(
-                        error.reason(), "handshake with " + label + " failed: " + error.getMessage(), error))
-                && channel != null
-                && error.reason() != Reason.LIMIT) {
+        String message = "handshake with " + label + " failed: " + error.getMessage();
+        NetworkException failure = noiseMayWork(error)
+                ? new TlsFailedException(message, error)
+                : new NetworkException(error.reason(), message, error);
+        if (result.completeExceptionally(failure) && channel != null && error.reason() != Reason.LIMIT) {
             channel.close();
         }
+    }
+
+    /** False once Noise was proposed before TLS, which limits a dial to one fallback for each address. */
+    private boolean noiseMayWork(NetworkException error) {
+        return expected.isPresent()
+                && inTlsHandshake
+                && error.reason() == Reason.HANDSHAKE_FAILED
+                && secureChannels.indexOf(SecureChannel.NOISE) > secureChannels.indexOf(SecureChannel.TLS);
     }
 
     private void cancelTimer() {

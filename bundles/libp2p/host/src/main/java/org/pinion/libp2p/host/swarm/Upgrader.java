@@ -103,7 +103,13 @@ public final class Upgrader {
      * next one. The socket is closed when the set-up fails.
      */
     CompletableFuture<MuxedConnection> outbound(Channel channel, PeerId expected, Multiaddr address, Duration timeout) {
-        return new Upgrade(shared, Optional.of(expected)).start(channel, address, timeout);
+        return outbound(channel, expected, address, timeout, false);
+    }
+
+    /** The same; {@code noiseFirst} is for the next attempt after a {@link TlsFailedException}. */
+    CompletableFuture<MuxedConnection> outbound(
+            Channel channel, PeerId expected, Multiaddr address, Duration timeout, boolean noiseFirst) {
+        return new Upgrade(shared, Optional.of(expected), noiseFirst).start(channel, address, timeout);
     }
 
     /**
@@ -111,19 +117,25 @@ public final class Upgrader {
      * connection to the relay. The stream is closed when the set-up fails.
      */
     public CompletableFuture<MuxedConnection> overRelay(Circuit circuit, Optional<PeerId> expected, Duration timeout) {
+        return overRelay(circuit, expected, timeout, false);
+    }
+
+    /** The same; {@code noiseFirst} is for the next attempt after a {@link TlsFailedException}. */
+    CompletableFuture<MuxedConnection> overRelay(
+            Circuit circuit, Optional<PeerId> expected, Duration timeout, boolean noiseFirst) {
         if (!(circuit.stream().connection() instanceof MuxedConnection carrier)) {
             throw new IllegalArgumentException("a circuit has to be on a connection of this host: " + circuit);
         }
         StreamChannel channel = new StreamChannel(circuit);
         carrier.eventLoop().register(channel);
         CompletableFuture<MuxedConnection> result =
-                new Upgrade(shared, expected).start(channel, channel.remote(), timeout);
+                new Upgrade(shared, expected, noiseFirst).start(channel, channel.remote(), timeout);
         channel.config().setAutoRead(true);
         return result;
     }
 
     /** Sets up a connection that a peer dialed; as {@link #outbound}. */
     CompletableFuture<MuxedConnection> inbound(Channel channel, Multiaddr address, Duration timeout) {
-        return new Upgrade(shared, Optional.empty()).start(channel, address, timeout);
+        return new Upgrade(shared, Optional.empty(), false).start(channel, address, timeout);
     }
 }
