@@ -56,6 +56,8 @@ final class Responder {
     private @Nullable CompletableFuture<Stream> stream;
     /** The last stream that was reset because the peer stopped reading. */
     private @Nullable CompletableFuture<Stream> abandoned;
+    /** The last stream that the peer has half-closed. */
+    private volatile @Nullable CompletableFuture<Stream> halfClosed;
 
     Responder(PeerId peer, Responders shared) {
         this.peer = peer;
@@ -163,7 +165,12 @@ final class Responder {
                 return;
             }
             if (aheadBytes == 0) {
-                progressAt = shared.nanoTime();
+                long now = shared.nanoTime();
+                if (stream != null && stream == halfClosed && now - progressAt > WantSender.HALF_CLOSED_IDLE_NANOS) {
+                    stream.thenAccept(Stream::close);
+                    stream = null;
+                }
+                progressAt = now;
             }
             aheadBytes += bytes;
             to = stream == null ? open() : stream;
@@ -227,6 +234,8 @@ final class Responder {
             if (error != null || data.isPresent()) {
                 forget(opening);
                 opened.reset(Stream.RESET_NONE);
+            } else {
+                halfClosed = opening;
             }
         }));
         return opening;

@@ -33,6 +33,12 @@ final class WantSender {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.bitswap");
     private static final int MAX_ENTRIES = 2048;
 
+    /**
+     * A stream that the peer has half-closed is replaced after this idle time. Helia resets such a stream after ten idle
+     * seconds, and over QUIC it says so only after it has discarded the next message.
+     */
+    static final long HALF_CLOSED_IDLE_NANOS = 2_000_000_000L;
+
     private final PeerId peer;
     private final Host host;
     private final Lane lane;
@@ -41,6 +47,8 @@ final class WantSender {
     private @Nullable Stream stream;
     /** Whether a message was handed to {@link #stream} before. */
     private boolean used;
+    /** Whether the peer has half-closed {@link #stream}. */
+    private boolean halfClosed;
 
     private boolean closed;
     private long busySince;
@@ -84,6 +92,10 @@ final class WantSender {
         if (closed || wants == null || !wants.hasOutgoing() || !begin()) {
             return;
         }
+        if (stream != null && used && halfClosed && now - busySince > HALF_CLOSED_IDLE_NANOS) {
+            stream.close();
+            stream = null;
+        }
         busySince = now;
         if (stream == null) {
             open();
@@ -122,6 +134,7 @@ final class WantSender {
         } else {
             stream = opened;
             used = false;
+            halfClosed = false;
             events.ready(this);
             watch(opened);
         }
@@ -133,6 +146,8 @@ final class WantSender {
                 .whenComplete((data, error) -> lane.executeAlways(() -> {
                     if (stream == watched && (error != null || data.isPresent())) {
                         fail(error);
+                    } else if (stream == watched) {
+                        halfClosed = true;
                     }
                 }));
     }

@@ -456,6 +456,32 @@ class BitswapTest {
         assertThat(take(peer.messages).blocks().get(0).data()).isEqualTo(data(6, 1 << 20));
     }
 
+    /** Over QUIC, Helia discards the first message on a stream that it has given up, so the write does not fail. */
+    @Test
+    void anIdleStreamThatThePeerHasHalfClosedIsNotUsedAgain() throws Exception {
+        Node node = new Node();
+        HalfClosingPeer peer = new HalfClosingPeer(node);
+        Stream out = await(peer.host.newStream(node.host.id(), Dialect.PROTOCOLS));
+        List<CompletableFuture<byte[]>> waiting = new ArrayList<>();
+        for (int round = 0; round < 2; round++) {
+            if (round > 0) {
+                assertThat(peer.streams.poll(WantSender.HALF_CLOSED_IDLE_NANOS * 5 / 4, TimeUnit.NANOSECONDS))
+                        .isNull();
+            }
+            waiting.add(node.exchange.get(cid(data(round, 10)), LONG));
+            assertThat(take(peer.messages).wants()).extracting(Want::cid).containsExactly(cid(data(round, 10)));
+            Want block = new Want(node.store.put(data(round, 20)), 1, false, false, true);
+            write(out, BitswapMessage.wants(List.of(block)));
+            assertThat(take(peer.messages).blocks()).hasSize(1);
+
+            assertThat(peer.streams)
+                    .as("a new stream for wants and one for blocks")
+                    .hasSize(2);
+            peer.streams.clear();
+        }
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    }
+
     @Test
     void aPeerThatHalfClosesGetsAllWantsAlsoAfterItResetsTheIdleStream() throws Exception {
         Node node = new Node();
