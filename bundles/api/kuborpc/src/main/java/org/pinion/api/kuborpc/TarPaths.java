@@ -14,21 +14,21 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.util.HashSet;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * Gives the entries of one archive their paths. A directory entry may be named {@code a/b} or {@code ../b}, as in Kubo, as
  * long as extracting the archive writes nothing outside its root. For one thread.
  */
 final class TarPaths {
-    /** Bounds the memory for symbolic links. Beyond it, only names without a slash are accepted. */
-    private static final int MAX_LINK_CHARS = 1 << 20;
+    /** Linux opens no longer path. It also bounds the check for links, whose work grows with the square of the length. */
+    private static final int MAX_PATH_CHARS = 4096;
 
     private final String root;
-    private final Set<String> links = new HashSet<>();
-    private long linkChars;
+    private final Seen links = new Seen();
 
     /** An entry that cannot be extracted safely. */
     static final class UnsafeEntryException extends IOException {
@@ -46,10 +46,12 @@ final class TarPaths {
 
     /** Records that a path is a symbolic link, through which later entries could leave the root. */
     void addLink(String path) {
-        linkChars += path.length();
-        if (linkChars <= MAX_LINK_CHARS) {
-            links.add(path);
-        }
+        links.add(key(path));
+    }
+
+    /** Not a raw CID, because a full {@link Seen} forgets those instead of failing. */
+    private static Cid key(String path) {
+        return Cid.v0(Multihash.sha256(path.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The path of an entry of a directory. */
@@ -60,11 +62,11 @@ final class TarPaths {
         if (!path.startsWith(root + "/") || leavesOnWindows || name.indexOf(0) >= 0) {
             throw new UnsafeEntryException(directory, name, "leads outside the root");
         }
-        if (name.indexOf('/') >= 0 && linkChars > MAX_LINK_CHARS) {
-            throw new UnsafeEntryException(directory, name, "may lead through a symbolic link");
+        if (path.length() > MAX_PATH_CHARS) {
+            throw new UnsafeEntryException(directory, name, "has a path of over " + MAX_PATH_CHARS + " characters");
         }
-        for (int end = path.length(); end > 0 && !links.isEmpty(); end = path.lastIndexOf('/', end - 1)) {
-            if (links.contains(path.substring(0, end))) {
+        for (int end = path.length(); end > 0 && links.size() > 0; end = path.lastIndexOf('/', end - 1)) {
+            if (links.contains(key(path.substring(0, end)))) {
                 throw new UnsafeEntryException(directory, name, "leads through a symbolic link");
             }
         }
