@@ -224,9 +224,11 @@ class CodecComparisonTest {
                 "refs?recursive=true&unique=true&arg=" + aliased,
                 "dag/stat?progress=false&arg=" + aliased,
                 "dag/export?arg=" + aliased,
-                "dag/export?local-only=true&offline=false&arg=" + aliased,
                 "refs?arg=" + EMPTY_DIRECTORY,
                 "ls?arg=" + EMPTY_DIRECTORY);
+        assertSame(KuboVersion.of(kubo)
+                .since(42, "dag/export?local-only=true&offline=false&arg=" + aliased)
+                .toArray(String[]::new));
     }
 
     @Test

@@ -108,7 +108,7 @@ final class BlockCommands {
                 codec = v0 || format.equals("protobuf") ? "dag-pb" : format.equals("cbor") ? "dag-cbor" : format;
             }
             String hash = call.option("mhtype", "sha2-256");
-            return new Address(codecOf(codec), hashOf(hash), call.integer("mhlen", -1), v0);
+            return new Address(BlockValues.code(codec), hashOf(hash), call.integer("mhlen", -1), v0);
         }
 
         Cid of(byte[] data) {
@@ -143,10 +143,6 @@ final class BlockCommands {
             throw new KuboException("potentially insecure hash functions not allowed");
         }
         return sum;
-    }
-
-    static long codecOf(String name) {
-        return BlockValues.code(name);
     }
 
     static long hashOf(String name) {

@@ -182,8 +182,11 @@ final class DagCommands {
     }
 
     private void export(KuboCall call) throws IOException {
-        // An explicit offline=false asks for the whole DAG, which is what Kubo 0.40 sends.
-        boolean localOnly = call.flag("local-only", false) && call.flag("offline", true);
+        boolean localOnly = call.flag("local-only", false);
+        if (localOnly && !call.flag("offline", true)) {
+            throw new KuboException("--local-only implies --offline and cannot be combined with --offline=false;"
+                    + " please drop one of them");
+        }
         try (Fetcher blocks = new Fetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
             Cid root = ContentPath.resolve(call.arg("root"), blocks);
             blocks.get(root);

@@ -30,12 +30,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.ipld.dag.BlockCodec;
+import org.pinion.ipld.dag.CodecRegistry;
+import org.pinion.ipld.multiformats.Cid;
 
 /** The commands of Kubo's RPC API over HTTP. */
 class RpcCommandsTest {
@@ -197,6 +201,53 @@ class RpcCommandsTest {
                         .statusCode())
                 .isGreaterThanOrEqualTo(400);
         assertThat(node.call("version")).contains("Version");
+    }
+
+    @Test
+    void aLocalExportThatMayGoOnlineIsRefused() throws IOException, InterruptedException {
+        String export = "dag/export?local-only=true&arg=" + node.addFolder();
+        assertThat(node.post(export, new byte[0]).statusCode()).isEqualTo(200);
+        HttpResponse<byte[]> refused = node.post(export + "&offline=false", new byte[0]);
+        assertThat(refused.statusCode()).isEqualTo(500);
+        assertThat(text(refused)).contains("--local-only implies --offline");
+    }
+
+    @Test
+    void blockPutTakesTheNameOfAnAddedCodec() throws IOException, InterruptedException {
+        String put = "block/put?cid-codec=mine";
+        assertThat(text(node.upload(put, new byte[1]))).contains("unknown multicodec");
+        CodecRegistry.Registration added = CodecRegistry.register(new AddedCodec());
+        try (added) {
+            String key = lines(text(node.upload(put, new byte[1])))
+                    .get(0)
+                    .path("Key")
+                    .asText();
+            assertThat(Cid.parse(key).codec()).isEqualTo(AddedCodec.CODE);
+        }
+    }
+
+    private static final class AddedCodec implements BlockCodec {
+        static final long CODE = 0x300001;
+
+        @Override
+        public long code() {
+            return CODE;
+        }
+
+        @Override
+        public String name() {
+            return "mine";
+        }
+
+        @Override
+        public Object decode(byte[] block) {
+            return block;
+        }
+
+        @Override
+        public byte[] encode(@Nullable Object value) {
+            throw new IllegalArgumentException("this codec only decodes");
+        }
     }
 
     @Test
