@@ -195,11 +195,8 @@ final class WantTable {
         if (peer == null) {
             return;
         }
-        for (Multihash hash : List.copyOf(peer.hashes())) {
-            Wanted want = wants.get(hash);
-            if (want == null) {
-                continue;
-            }
+        // not only the wants on its list: it may have offered a block after its turn ended
+        for (Wanted want : wants.values()) {
             want.asked.remove(peer);
             want.missing.remove(peer);
             want.rotation.remove(peer);

@@ -168,6 +168,22 @@ class WantTableTest {
     }
 
     @Test
+    void aPeerThatAnsweredAfterItsTurnAndLeftIsNotAskedForTheBlock() {
+        List<PeerId> crowd = crowd(600);
+        want(1);
+        crowd.forEach(this::sent);
+        tick(2);
+        PeerId first = crowd.get(200);
+        PeerId late = crowd.get(0);
+        PeerId last = crowd.get(201);
+        List.of(first, late, last).forEach(peer -> table.onHave(peer, hash(1), now));
+
+        table.removePeer(late, now);
+        table.removePeer(first, now);
+        assertThat(sent(last)).extracting(Want::haveOnly).containsExactly(false);
+    }
+
+    @Test
     void theOnlyPeerIsAskedForTheBlockDirectly() {
         connect(A);
         want(1);
