@@ -38,8 +38,9 @@ final class WantBroadcast {
         this.peers = peers;
     }
 
-    void prefer(PeerId peer) {
-        preferred.merge(peer, 1, Integer::sum);
+    /** Returns whether the peer was not preferred before. */
+    boolean prefer(PeerId peer) {
+        return preferred.merge(peer, 1, Integer::sum) == 1;
     }
 
     void unprefer(PeerId peer) {

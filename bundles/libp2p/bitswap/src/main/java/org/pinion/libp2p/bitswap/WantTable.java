@@ -177,9 +177,9 @@ final class WantTable {
 
     /** Marks a likely source, connected or not; it is asked for all that is missing. Calls are counted. */
     void prefer(PeerId id) {
-        broadcast.prefer(id);
         WantPeer peer = peers.get(id);
-        if (peer != null) {
+        // each pin prefers its origins anew, and they have had every broadcast since the first time
+        if (broadcast.prefer(id) && peer != null) {
             wants.values().forEach(want -> WantBroadcast.ask(want, peer));
         }
     }

@@ -184,6 +184,16 @@ class WantTableTest {
     }
 
     @Test
+    void preferringAPeerAgainDoesNotAskItForBlocksThatAreOnTheirWay() {
+        connect(A, B);
+        table.prefer(B);
+        table.add(cid(1), A, now);
+
+        table.prefer(B);
+        assertThat(sent(B)).isEmpty();
+    }
+
+    @Test
     void theOnlyPeerIsAskedForTheBlockDirectly() {
         connect(A);
         want(1);
