@@ -150,10 +150,15 @@ final class WantPeer {
         Want unsent = outgoing.remove(want.hash);
         if (tell && (unsent == null || unsent.cancel())) {
             withdrawn.add(want.hash);
-            if (withdrawn.size() > MAX_WITHDRAWN) {
-                withdrawn.remove(withdrawn.iterator().next());
-            }
+            trimWithdrawn(MAX_WITHDRAWN);
             outgoing.put(want.hash, Want.cancel(want.cid));
+        }
+    }
+
+    /** Forgets the oldest withdrawn wants beyond a number. */
+    void trimWithdrawn(int most) {
+        while (withdrawn.size() > most) {
+            withdrawn.remove(withdrawn.iterator().next());
         }
     }
 

@@ -45,6 +45,8 @@ final class WantTable {
     private static final int MAX_SCAN = 32;
     /** One want in so many is also shown to a peer that has not delivered yet, to find more sources. */
     private static final int EXPLORE = 16;
+    /** Withdrawn wants that are remembered for all peers that do not deliver; a broadcast leaves one with each. */
+    private static final int MAX_WITHDRAWN_IN_ALL = 1 << 18;
 
     private final Map<Multihash, Wanted> wants = new LinkedHashMap<>();
     private final Map<PeerId, WantPeer> peers = new LinkedHashMap<>();
@@ -328,6 +330,11 @@ final class WantTable {
             }
         }
         fill(now);
+        for (WantPeer peer : peers.values()) {
+            if (!peer.good()) {
+                peer.trimWithdrawn(MAX_WITHDRAWN_IN_ALL / peers.size());
+            }
+        }
     }
 
     /** Turns to further peers for a want that nobody is delivering. */

@@ -194,6 +194,19 @@ class WantTableTest {
     }
 
     @Test
+    void withdrawnWantsAreBoundedForAllPeersTogether() {
+        List<PeerId> crowd = crowd(2048);
+        PeerId first = crowd.get(0);
+        IntStream.range(0, 200).forEach(this::want);
+        sent(first);
+        IntStream.range(0, 200).forEach(number -> table.cancel(hash(number), now));
+        tick(1);
+
+        assertThat(table.wasAskedFor(first, hash(0))).isFalse();
+        assertThat(table.wasAskedFor(first, hash(199))).isTrue();
+    }
+
+    @Test
     void theOnlyPeerIsAskedForTheBlockDirectly() {
         connect(A);
         want(1);
