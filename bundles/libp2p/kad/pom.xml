@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.ipld.dag</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
     <dependency>
@@ -38,6 +42,11 @@
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.host</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

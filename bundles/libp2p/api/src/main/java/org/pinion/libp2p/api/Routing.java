@@ -56,8 +56,11 @@ public interface Routing extends AutoCloseable {
      * Tells the peers nearest to each key that we have what it stands for. They remember it for 48 hours. Keys whose
      * SHA-256 begin alike lie together: one search serves many of them, so large sets come in that order.
      *
-     * <p>Gives for each key how many peers took it. Fails with a {@link NetworkException}: NO_ADDRESS (we have no address
-     * that those peers could use, or no peer is known), LIMIT, CLOSED.
+     * <p>Returns for each key how many peers accepted its record, or 0 if fewer than a fifth of its closest peers did, in
+     * which case the caller should retry the key. Peers of the LAN DHT get the records too, but count only as long as the
+     * public DHT has never had a peer and is not {@linkplain DhtOptions#expectsWan expected}. Cancelling the future
+     * starts no further lookups. Fails with a {@link NetworkException}: NO_ADDRESS (we have no address that the peers
+     * could use, or no peer is known), LIMIT, CLOSED.
      *
      * @param keys multihashes in bytes
      */

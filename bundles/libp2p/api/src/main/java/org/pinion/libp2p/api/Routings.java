@@ -26,4 +26,14 @@ public interface Routings {
      * @throws IllegalStateException if the host serves one of the protocols already
      */
     Routing open(Host host, RoutingSettings settings);
+
+    /**
+     * As {@link #open(Host, RoutingSettings)}, with a store for the records of other peers. The default implementation
+     * ignores the options.
+     *
+     * @throws IllegalStateException if the host serves one of the protocols already
+     */
+    default Routing open(Host host, RoutingSettings settings, DhtOptions options) {
+        return open(host, settings);
+    }
 }

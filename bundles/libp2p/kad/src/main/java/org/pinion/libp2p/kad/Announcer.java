@@ -13,23 +13,44 @@
  */
 package org.pinion.libp2p.kad;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
- * Tells the peers nearest to keys that we have what they stand for. The peers that one search finds take all the keys of
- * their part of the key space: most of them are the nearest of each. Belongs to the lane.
+ * Sends the provider records of a batch of keys, with one lookup for each region of the keyspace instead of each key. A
+ * region holds the keys whose closest peers are provably almost the same as those of the key that was looked up.
+ * Belongs to the lane.
  */
 final class Announcer {
-    /** What announcing does to the world. */
-    interface World {
-        /** The peers nearest to a key that answer, the nearest first; never fails. */
-        CompletableFuture<List<PeerId>> search(byte[] key);
+    /** Regions that are looked up or delivered to at once. */
+    static final int PARALLEL_REGIONS = 8;
 
-        /** Tells a peer about keys; gives whether it took them, never fails. */
+    /** A key counts as provided when one in this many of its closest peers has the record, as in Kubo. */
+    private static final int QUORUM_DIVISOR = 5;
+
+    /** At most one in this many of a key's closest peers, and only the farthest ones, may be replaced by other peers. */
+    private static final int TOLERANCE_DIVISOR = 3;
+
+    /** The network, as the announcer uses it. */
+    interface World {
+        /**
+         * Looks up the peers around a key; never fails.
+         *
+         * @param onClosePeer gets each peer that is among the closest known ones at the time of its response
+         */
+        CompletableFuture<Neighbourhood> explore(byte[] key, Consumer<PeerId> onClosePeer);
+
+        /** Sends provider records to a peer and returns whether it accepted them; never fails. */
         CompletableFuture<Boolean> tell(PeerId peer, List<byte[]> keys);
     }
 
@@ -37,65 +58,135 @@ final class Announcer {
 
     private final World world;
     private final int width;
+    private final BooleanSupplier cancelled;
     private final List<Place> places = new ArrayList<>();
     private final List<Integer> taken;
+    /** Runs of keys that no lookup has covered yet. */
+    private final Deque<List<Place>> pending = new ArrayDeque<>();
+
     private final CompletableFuture<List<Integer>> result = new CompletableFuture<>();
+    private int running;
+    private boolean dispatching;
+    private boolean offline;
 
     /**
-     * Announces nothing yet.
+     * Sends nothing yet.
      *
-     * @param width how many peers hold what is announced of a key
+     * @param width how many peers get each record
      */
-    Announcer(World world, int width, List<byte[]> keys) {
+    Announcer(World world, int width, List<byte[]> keys, BooleanSupplier cancelled) {
         this.world = world;
         this.width = width;
+        this.cancelled = cancelled;
         for (byte[] key : keys) {
             places.add(new Place(KadId.of(key), key, places.size()));
         }
-        places.sort((a, b) -> a.point.compareTo(b.point));
+        places.sort(Comparator.comparing(Place::point));
         taken = new ArrayList<>(Collections.nCopies(keys.size(), 0));
     }
 
-    /** Begins; completes with the number of peers that took each key, in the order in which the keys were given. */
+    /**
+     * Completes with the number of peers that accepted each key, in the order in which the keys were given. The number is
+     * 0 if too few of the key's closest peers are among them for a lookup to find the record reliably.
+     */
     CompletableFuture<List<Integer>> start() {
-        from(0);
+        if (places.size() <= PARALLEL_REGIONS) {
+            places.forEach(place -> pending.add(List.of(place)));
+        } else {
+            pending.add(places);
+        }
+        dispatch();
         return result;
     }
 
-    private void from(int first) {
-        if (first == places.size() || result.isDone()) {
-            result.complete(List.copyOf(taken));
+    private void dispatch() {
+        if (dispatching) {
             return;
         }
-        world.search(places.get(first).key).thenAccept(nearest -> {
-            if (nearest.isEmpty()) {
-                result.complete(List.copyOf(taken));
-            } else {
-                tell(nearest, first, end(first, nearest));
-            }
-        });
-    }
-
-    /** Where the part of the key space ends that the peers around a key hold. */
-    private int end(int first, List<PeerId> nearest) {
-        KadId point = places.get(first).point;
-        int bits = nearest.size() < width ? 0 : point.commonPrefix(KadId.of(nearest.get(nearest.size() - 1))) + 1;
-        int end = first + 1;
-        while (end < places.size() && places.get(end).point.commonPrefix(point) >= bits) {
-            end++;
+        dispatching = true;
+        while (running < PARALLEL_REGIONS && !pending.isEmpty() && !offline && !cancelled.getAsBoolean()) {
+            running++;
+            announceMiddle(pending.remove()).whenComplete((done, error) -> {
+                running--;
+                dispatch();
+            });
         }
-        return end;
+        dispatching = false;
+        if (running == 0) {
+            result.complete(List.copyOf(taken));
+        }
     }
 
-    private void tell(List<PeerId> peers, int first, int end) {
-        List<Place> part = places.subList(first, end);
-        List<byte[]> keys = part.stream().map(Place::key).toList();
-        List<CompletableFuture<Boolean>> told =
-                peers.stream().map(peer -> world.tell(peer, keys)).toList();
-        CompletableFuture.allOf(told.toArray(CompletableFuture[]::new)).thenRun(() -> {
-            int takers = (int) told.stream().filter(CompletableFuture::join).count();
-            part.forEach(place -> taken.set(place.number, takers));
-            from(end);
+    /** Announces the region in the middle of a run and queues both sides, so that no two lookups cover the same region. */
+    private CompletableFuture<Void> announceMiddle(List<Place> run) {
+        int middle = run.size() / 2;
+        Place pivot = run.get(middle);
+        Map<PeerId, CompletableFuture<Boolean>> deliveries = new HashMap<>();
+        // The recipients of a single key do not depend on the region's size, so they need not wait for the lookup's
+        // end.
+        Consumer<PeerId> onClosePeer =
+                run.size() == 1 ? peer -> deliveries.put(peer, world.tell(peer, List.of(pivot.key))) : peer -> {};
+        return world.explore(pivot.key, onClosePeer).thenCompose(found -> {
+            offline |= found.responsive().isEmpty();
+            int bits = regionBits(pivot.point, found.named());
+            int from = middle;
+            while (from > 0 && run.get(from - 1).point.commonPrefix(pivot.point) >= bits) {
+                from--;
+            }
+            int to = middle + 1;
+            while (to < run.size() && run.get(to).point.commonPrefix(pivot.point) >= bits) {
+                to++;
+            }
+            enqueue(run.subList(0, from));
+            enqueue(run.subList(to, run.size()));
+            dispatch();
+            return deliver(run.subList(from, to), found, deliveries);
         });
+    }
+
+    private void enqueue(List<Place> run) {
+        if (!run.isEmpty()) {
+            pending.add(run);
+        }
+    }
+
+    /**
+     * Returns how many leading bits the keys of the region share with the pivot. Keys that share n bits rank the subtrees of
+     * depth n in the same order, so their closest peers differ only within the subtree of the farthest one. Dead peers count,
+     * because they take up places in responses: nothing is known beyond the last named peer.
+     */
+    private int regionBits(KadId pivot, List<PeerId> named) {
+        if (named.size() < width) {
+            return 0;
+        }
+        KadId farthest = KadId.of(named.get(width - 1));
+        int[] shared = named.stream()
+                .mapToInt(peer -> KadId.of(peer).commonPrefix(farthest))
+                .sorted()
+                .toArray();
+        int firstCertain = shared[width - 1 - width / TOLERANCE_DIVISOR];
+        return Math.max(pivot.commonPrefix(farthest), firstCertain) + 1;
+    }
+
+    private CompletableFuture<Void> deliver(
+            List<Place> region, Neighbourhood found, Map<PeerId, CompletableFuture<Boolean>> deliveries) {
+        int quorum = found.named().size() < width ? 1 : Math.max(1, width / QUORUM_DIVISOR);
+        List<PeerId> closest =
+                found.responsive().stream().filter(found.named()::contains).toList();
+        List<byte[]> keys = region.stream().map(Place::key).toList();
+        // A lookup that an outage cut short ends with distant peers, at which nobody would look for these records.
+        for (PeerId peer : closest.size() < quorum ? closest : found.responsive()) {
+            deliveries.computeIfAbsent(peer, recipient -> world.tell(recipient, keys));
+        }
+        return CompletableFuture.allOf(deliveries.values().toArray(CompletableFuture[]::new))
+                .thenRun(() -> {
+                    List<PeerId> takers = deliveries.entrySet().stream()
+                            .filter(delivery -> delivery.getValue().join())
+                            .map(Map.Entry::getKey)
+                            .toList();
+                    if (takers.stream().filter(closest::contains).count() >= quorum) {
+                        region.forEach(place -> taken.set(place.number, takers.size()));
+                    }
+                });
     }
 }

@@ -13,12 +13,13 @@
  */
 package org.pinion.libp2p.kad;
 
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -29,7 +30,7 @@ import org.pinion.libp2p.kad.KadMessage.Peer;
 import org.pinion.libp2p.kad.KadMessage.Value;
 
 /**
- * What the questions of other peers are answered. No clock, no I/O; one thread.
+ * What the questions of other peers are answered. Belongs to the lane.
  *
  * @spec https://github.com/libp2p/specs/blob/master/kad-dht/README.md
  */
@@ -45,56 +46,48 @@ final class Answers {
         /** Where a peer is, this one included. */
         List<Multiaddr> addresses(PeerId peer);
 
-        boolean isConnected(PeerId peer);
+        /** The peers that are connected now. */
+        Set<PeerId> connected();
     }
 
     /**
-     * Who asks, and when.
+     * The sender of a request.
      *
-     * @param peer who asks
      * @param sameMachine true if it is connected over loopback
-     * @param wall the time of day
-     * @param now the time that only runs forward, in nanoseconds
      */
-    record Asker(PeerId peer, boolean sameMachine, Instant wall, long now) {}
+    record Asker(PeerId peer, boolean sameMachine) {}
 
     private final Scope scope;
     private final int width;
     private final Known known;
-    private final Providers providers = new Providers();
-    private final Values values = new Values();
+    private final ServerRecords records;
 
-    Answers(Scope scope, int width, Known known) {
+    Answers(Scope scope, int width, Known known, ServerRecords records) {
         this.scope = scope;
         this.width = width;
         this.known = known;
+        this.records = records;
     }
 
     /**
-     * The answer; empty when the question has none.
-     *
-     * @throws ProtocolException if the question breaks a rule; the stream must be reset
-     * @throws Refusal if it is not done here
+     * Returns the response, which is empty when the request has none. Completes in the lane. Fails with a {@link
+     * ProtocolException} if the request breaks a rule, with a {@link Refusal}, or with the error of the record store.
      */
-    Optional<KadMessage> to(KadMessage question, Asker asker) {
-        return switch (question.kind()) {
-            case PING -> Optional.of(question);
-            case FIND_NODE -> Optional.of(findNode(question, asker));
-            case GET_PROVIDERS -> Optional.of(getProviders(question, asker));
-            case ADD_PROVIDER -> {
-                addProvider(question, asker);
-                yield Optional.empty();
-            }
-            case GET_VALUE -> {
-                checkKey(question, Limits.REQUEST_BYTES);
-                Value found = values.get(question.key(), asker.now);
-                yield Optional.of(question.answer(found, closer(question.key(), null, asker), List.of()));
-            }
-            case PUT_VALUE -> {
-                putValue(question, asker);
-                yield Optional.of(question);
-            }
-        };
+    CompletableFuture<Optional<KadMessage>> to(KadMessage question, Asker asker) {
+        try {
+            return switch (question.kind()) {
+                case PING -> CompletableFuture.completedFuture(Optional.of(question));
+                case FIND_NODE -> CompletableFuture.completedFuture(Optional.of(findNode(question, asker)));
+                case GET_PROVIDERS -> getProviders(question, asker).thenApply(Optional::of);
+                // The specification asks for an echo, but Go peers would take it for the response to their next
+                // request.
+                case ADD_PROVIDER -> addProvider(question, asker).thenApply(stored -> Optional.empty());
+                case GET_VALUE -> getValue(question, asker).thenApply(Optional::of);
+                case PUT_VALUE -> putValue(question, asker).thenApply(stored -> Optional.of(question));
+            };
+        } catch (ProtocolException | Refusal e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private KadMessage findNode(KadMessage question, Asker asker) {
@@ -102,44 +95,59 @@ final class Answers {
         return question.answer(null, closer(question.key(), peerId(question.key()), asker), List.of());
     }
 
-    /** Who said to have something. */
-    List<PeerAddresses> providers(byte[] key, long now) {
-        return providers.get(key, now);
+    private CompletableFuture<KadMessage> getProviders(KadMessage question, Asker asker) {
+        checkKey(question, Limits.PROVIDER_KEY_BYTES);
+        return records.providers(scope, question.key()).thenApply(providers -> {
+            Set<PeerId> connected = known.connected();
+            List<Peer> having = new ArrayList<>();
+            int addressBytes = 0;
+            for (PeerAddresses provider : providers) {
+                Set<Multiaddr> all = new LinkedHashSet<>(provider.addresses());
+                all.addAll(known.addresses(provider.id()));
+                List<Multiaddr> addresses = scope.credible(all, asker.sameMachine);
+                int bytes = addresses.stream()
+                        .mapToInt(address -> address.bytes().length)
+                        .sum();
+                boolean fits = addressBytes + bytes <= Limits.PROVIDER_ADDRESS_BYTES;
+                addressBytes += fits ? bytes : 0;
+                having.add(peer(provider.id(), fits ? addresses : List.of(), connected));
+            }
+            return question.answer(null, closer(question.key(), null, asker), having);
+        });
     }
 
-    private KadMessage getProviders(KadMessage question, Asker asker) {
+    private CompletableFuture<?> addProvider(KadMessage question, Asker asker) {
         checkKey(question, Limits.PROVIDER_KEY_BYTES);
-        List<Peer> having = new ArrayList<>();
-        for (PeerAddresses provider : providers.get(question.key(), asker.now)) {
-            Set<Multiaddr> all = new LinkedHashSet<>(provider.addresses());
-            all.addAll(known.addresses(provider.id()));
-            having.add(peer(provider.id(), scope.credible(all, asker.sameMachine)));
-        }
-        return question.answer(null, closer(question.key(), null, asker), having);
-    }
-
-    private void addProvider(KadMessage question, Asker asker) {
-        checkKey(question, Limits.PROVIDER_KEY_BYTES);
-        boolean added = false;
         for (Peer provider : question.providers()) {
             if (provider.id().equals(asker.peer) && !provider.addresses().isEmpty()) {
                 List<Multiaddr> addresses = scope.credible(provider.addresses(), asker.sameMachine);
-                providers.add(question.key(), asker.peer, addresses, asker.now);
-                added = true;
+                return records.addProvider(scope, question.key(), new PeerAddresses(asker.peer, addresses));
             }
         }
-        if (!added) {
-            throw new Refusal(asker.peer + " names no provider with an address, or another than itself");
-        }
+        throw new Refusal(asker.peer + " names no provider with an address, or another than itself");
     }
 
-    private void putValue(KadMessage question, Asker asker) {
+    private CompletableFuture<KadMessage> getValue(KadMessage question, Asker asker) {
+        checkKey(question, Limits.REQUEST_BYTES);
+        return records.value(scope, question.key())
+                .thenApply(
+                        found -> question.answer(found.orElse(null), closer(question.key(), null, asker), List.of()));
+    }
+
+    private CompletableFuture<?> putValue(KadMessage question, Asker asker) {
         checkKey(question, Limits.REQUEST_BYTES);
         Value value = question.value();
         if (value == null) {
             throw ProtocolException.resetStream(asker.peer + " wants to store nothing");
         }
-        values.put(question.key(), value, asker.wall, asker.now);
+        if (!Arrays.equals(question.key(), value.key())) {
+            throw ProtocolException.resetStream("a value to store names another key than its message");
+        }
+        if (value.value().length > Limits.VALUE_BYTES) {
+            throw ProtocolException.resetStream(
+                    "a value to store has " + value.value().length + " bytes, limit " + Limits.VALUE_BYTES);
+        }
+        return records.putValue(scope, question.key(), value.value());
     }
 
     private static void checkKey(KadMessage question, int max) {
@@ -164,20 +172,21 @@ final class Answers {
                 .filter(id -> !id.equals(asker.peer) && !id.equals(known.self()))
                 .forEach(ids::add);
         List<Peer> closer = new ArrayList<>();
+        Set<PeerId> connected = known.connected();
         int room = width;
         for (PeerId id : ids) {
             List<Multiaddr> addresses = scope.credible(known.addresses(id), asker.sameMachine);
             boolean first = wanted != null && id.equals(wanted);
             if (!addresses.isEmpty() && (first || room > 0)) {
-                closer.add(peer(id, addresses));
+                closer.add(peer(id, addresses, connected));
                 room -= first ? 0 : 1;
             }
         }
         return closer;
     }
 
-    private Peer peer(PeerId id, List<Multiaddr> addresses) {
-        return new Peer(id, addresses, known.isConnected(id) ? Link.CONNECTED : Link.NOT_CONNECTED);
+    private static Peer peer(PeerId id, List<Multiaddr> addresses, Set<PeerId> connected) {
+        return new Peer(id, addresses, connected.contains(id) ? Link.CONNECTED : Link.NOT_CONNECTED);
     }
 
     private static @Nullable PeerId peerId(byte[] key) {
@@ -186,11 +195,5 @@ final class Answers {
         } catch (IllegalArgumentException e) {
             return null;
         }
-    }
-
-    /** Forgets what is too old. */
-    void expire(long now) {
-        providers.expire(now);
-        values.expire(now);
     }
 }

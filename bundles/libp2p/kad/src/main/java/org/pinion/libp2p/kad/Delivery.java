@@ -33,8 +33,8 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 
 /**
- * Tells one peer, on one stream, about all that we have of some keys. Such messages have no answer: the peer has read them
- * when it ends the stream after us. Belongs to the lane.
+ * Tells one peer, on one stream, about all that we have of some keys. The peer has stored the records when it ends the
+ * stream after us. Go peers send no response, while others echo each message as the specification says. Belongs to the lane.
  */
 final class Delivery {
     private static final int GROUP_BYTES = 64 * 1024;
@@ -45,6 +45,7 @@ final class Delivery {
     private final CompletableFuture<Void> result = new CompletableFuture<>();
     private @Nullable Stream stream;
     private @Nullable Cancellable timer;
+    private boolean sentAll;
 
     /** @param patience how long one step may take */
     Delivery(Host host, Lane lane, Duration patience) {
@@ -81,7 +82,22 @@ final class Delivery {
             end(new NetworkException(Reason.NO_ADDRESS, "we have no address for " + opened.remotePeer()));
             return;
         }
+        discardEchoes(opened);
         write(opened, new Peer(host.id(), addresses, Link.NOT_CONNECTED), keys, 0);
+    }
+
+    /** Reads while we write, because a peer whose echoes are not read stops reading. */
+    private void discardEchoes(Stream from) {
+        from.read()
+                .whenComplete((data, error) -> lane.executeAlways(() -> {
+                    if (error != null) {
+                        end(error);
+                    } else if (data.isEmpty()) {
+                        end(sentAll ? null : new NetworkException(Reason.RESET, "the stream ended early"));
+                    } else if (!result.isDone()) {
+                        discardEchoes(from);
+                    }
+                }));
     }
 
     private void write(Stream to, Peer self, List<byte[]> keys, int first) {
@@ -90,7 +106,7 @@ final class Delivery {
         }
         restartTimer(to.remotePeer());
         if (first == keys.size()) {
-            then(to.closeWrite().thenCompose(done -> to.read()), () -> end(null));
+            then(to.closeWrite(), () -> {});
             return;
         }
         List<ByteBuffer> frames = new ArrayList<>();
@@ -104,6 +120,7 @@ final class Delivery {
         ByteBuffer group = ByteBuffer.allocate(bytes);
         frames.forEach(group::put);
         int next = at;
+        sentAll = next == keys.size();
         then(to.write(group.flip()), () -> write(to, self, keys, next));
     }
 

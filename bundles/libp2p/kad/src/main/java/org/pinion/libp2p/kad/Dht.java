@@ -15,18 +15,20 @@ package org.pinion.libp2p.kad;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.PeerAddresses;
 import org.pinion.libp2p.api.Reachability;
 import org.pinion.libp2p.api.RoutingSettings;
@@ -52,9 +54,7 @@ final class Dht implements Search.World, Announcer.World {
     private final Server server;
     private final Refresher refresher;
     private final Lookup.Shape shape;
-    private final Map<PeerId, CompletableFuture<Void>> checks = new HashMap<>();
-    private volatile Set<PeerId> peers = Set.of();
-    private boolean closed;
+    private final TableKeeper keeper;
     /** Whether the host gives us streams, and whether it never will again. Guarded by this. */
     private boolean serves;
 
@@ -64,8 +64,15 @@ final class Dht implements Search.World, Announcer.World {
      * What it works with.
      *
      * @param requests asks other peers
+     * @param records what other peers stored here
      */
-    record Parts(Host host, RoutingSettings settings, Lane lane, Requests requests, Kademlia.Means means) {}
+    record Parts(
+            Host host,
+            RoutingSettings settings,
+            Lane lane,
+            Requests requests,
+            ServerRecords records,
+            Kademlia.Means means) {}
 
     Dht(Scope scope, Mode mode, Parts parts) {
         this.scope = scope;
@@ -76,9 +83,10 @@ final class Dht implements Search.World, Announcer.World {
         KadId self = KadId.of(host.id());
         shape = new Lookup.Shape(settings.bucketSize(), settings.concurrency(), settings.resiliency());
         table = new RoutingTable(self, settings.bucketSize());
-        answers = new Answers(scope, settings.bucketSize(), new Known());
-        server = new Server(parts.lane, answers, parts.means);
+        answers = new Answers(scope, settings.bucketSize(), new Known(), parts.records);
+        server = new Server(parts.lane, answers);
         refresher = new Refresher(this, table, self, parts);
+        keeper = new TableKeeper(scope, table, parts, refresher::refreshSoon);
     }
 
     /** What the answers tell. */
@@ -99,8 +107,8 @@ final class Dht implements Search.World, Announcer.World {
         }
 
         @Override
-        public boolean isConnected(PeerId peer) {
-            return Dht.this.isConnected(peer);
+        public Set<PeerId> connected() {
+            return Dht.this.connected();
         }
     }
 
@@ -110,9 +118,10 @@ final class Dht implements Search.World, Announcer.World {
 
     // ---- any thread ----
 
-    /** Answers from now on, or no more, as its part is while the host can be reached like that. */
+    /** Switches between server and client mode. {@code AUTO} serves only while others can reach us and store records here. */
     synchronized void serve(Reachability reachability) {
-        boolean wanted = !ended && (mode == Mode.SERVER || (mode == Mode.AUTO && reachability == Reachability.PUBLIC));
+        boolean able = reachability == Reachability.PUBLIC && parts.records.isWritable();
+        boolean wanted = !ended && (mode == Mode.SERVER || (mode == Mode.AUTO && able));
         if (wanted && !serves) {
             host.handle(scope.protocol(), server::accept);
         } else if (serves && !wanted) {
@@ -128,172 +137,82 @@ final class Dht implements Search.World, Announcer.World {
 
     /** The table as it is now. */
     Set<PeerId> peers() {
-        return peers;
+        return keeper.peers();
+    }
+
+    Scope scope() {
+        return scope;
     }
 
     // ---- the table ----
 
-    /** A peer told which protocols it serves. */
-    void identified(PeerId peer, Set<String> protocols) {
-        if (protocols.contains(scope.protocol())) {
-            check(peer);
-        } else if (table.remove(peer)) {
-            changed();
-        }
-    }
-
-    /** Tries all connected peers that are not in the table; completes when they have answered or not. */
-    CompletableFuture<Void> checkConnected() {
-        Set<PeerId> connected = new HashSet<>();
-        host.connections().forEach(connection -> connected.add(connection.remotePeer()));
-        List<CompletableFuture<Void>> tried = new ArrayList<>();
-        for (PeerId peer : connected) {
-            if (host.peerstore().protocols(peer).contains(scope.protocol())) {
-                tried.add(check(peer));
-            }
-        }
-        return CompletableFuture.allOf(tried.toArray(CompletableFuture[]::new));
-    }
-
-    /** Takes a peer in if it is in the right place and answers; never fails. */
-    private CompletableFuture<Void> check(PeerId peer) {
-        CompletableFuture<Void> running = checks.get(peer);
-        if (running != null) {
-            return running;
-        }
-        if (closed || checks.size() >= Limits.CHECKS || !table.wants(peer) || !scope.accepts(place(peer))) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        checks.put(peer, done);
-        question(peer).whenComplete((answer, error) -> {
-            checks.remove(peer);
-            if (error != null) {
-                LOG.debug("{} is not taken into the {} table: {}", peer, scope, Failures.message(error));
-            } else if (!answer.closer().isEmpty() || table.size() < shape.width()) {
-                answered(peer);
-            }
-            done.complete(null);
-        });
-        return done;
-    }
-
-    private Scope.Place place(PeerId peer) {
-        List<Multiaddr> remotes = host.connections().stream()
-                .filter(connection -> connection.remotePeer().equals(peer))
-                .map(Connection::remoteAddress)
-                .toList();
-        return new Scope.Place(
-                remotes,
-                host.peerstore().addresses(peer),
-                host.addresses(),
-                parts.means().onLink());
-    }
-
-    /** Asks a peer of the table whether it is still there; never fails. */
-    CompletableFuture<Void> probe(PeerId peer) {
-        return question(peer).handle((answer, error) -> {
-            if (error == null) {
-                answered(peer);
-            } else {
-                failed(peer, error);
-            }
-            return null;
-        });
-    }
-
-    /** The one question that every peer can answer: where it is itself. */
-    private CompletableFuture<KadMessage> question(PeerId peer) {
-        return parts.requests.ask(peer, scope, KadMessage.findNode(peer.bytes()));
-    }
-
-    private void answered(PeerId peer) {
-        if (table.add(peer, now())) {
-            changed();
-            LOG.debug("{} is in the {} table, which has {} peers", peer, scope, table.size());
-            if (table.size() <= Limits.FEW_PEERS) {
-                refresher.refreshSoon();
-            }
-        }
-    }
-
-    private void failed(PeerId peer, Throwable error) {
-        if (!closed && table.remove(peer)) {
-            changed();
-            LOG.debug("{} is taken off the {} table: {}", peer, scope, Failures.message(error));
-        }
-    }
-
-    private void changed() {
-        peers = table.peers();
+    TableKeeper keeper() {
+        return keeper;
     }
 
     // ---- searches ----
 
     /** The peers nearest to a key that answer. */
+    CompletableFuture<List<PeerId>> search(byte[] key) {
+        return explore(key, peer -> {}).thenApply(Neighbourhood::responsive);
+    }
+
     @Override
-    public CompletableFuture<List<PeerId>> search(byte[] key) {
-        return new Search(key, null, shape, this).start(table.nearest(KadId.of(key), shape.width()));
+    public CompletableFuture<Neighbourhood> explore(byte[] key, Consumer<PeerId> onClosePeer) {
+        return start(
+                key, searchBy(KadMessage.findNode(key), (peer, answer) -> {}).onClosePeer(onClosePeer));
     }
 
     /** Looks for a peer; completes when it is connected, or with all that was told about where it is. */
-    CompletableFuture<Set<Multiaddr>> find(PeerId peer) {
-        byte[] key = peer.bytes();
-        Search search = new Search(key, peer, shape, this);
-        return search.start(table.nearest(KadId.of(key), shape.width())).thenApply(nearest -> search.told());
+    CompletableFuture<Set<Multiaddr>> find(PeerId wanted) {
+        Search search = searchBy(KadMessage.findNode(wanted.bytes()), (peer, answer) -> {})
+                .lookingFor(wanted);
+        return start(wanted.bytes(), search).thenApply(nearest -> search.told());
     }
 
-    /** Looks for those who have something; completes when the search is over. */
+    /** Reports providers as responses name them; completes when the lookup is over or enough were found. */
     CompletableFuture<Void> findProviders(byte[] key, Found found) {
-        answers.providers(key, now()).forEach(found::add);
-        Search search = new Search(key, null, shape, new ProvidersWorld(found));
-        return search.start(table.nearest(KadId.of(key), shape.width())).thenApply(nearest -> null);
+        Search search = searchBy(KadMessage.getProviders(key), (peer, answer) -> {
+            boolean sameMachine = isOnSameMachine(peer);
+            answer.providers().stream()
+                    .limit(Limits.HEARD_PROVIDERS)
+                    .map(each -> new PeerAddresses(each.id(), scope.credible(each.addresses(), sameMachine)))
+                    .forEach(found::add);
+        });
+        found.whenEnough(() -> parts.lane.executeAlways(search::stop));
+        CompletableFuture<Void> local =
+                parts.records.providers(scope, key).thenAccept(stored -> stored.forEach(found::add));
+        return CompletableFuture.allOf(local, keeper.refillIfEmpty().thenCompose(refilled -> start(key, search)));
     }
 
-    /** The same world, where everybody is asked who has the key. */
-    private final class ProvidersWorld implements Search.World {
-        private final Found found;
-
-        ProvidersWorld(Found found) {
-            this.found = found;
-        }
-
-        @Override
-        public CompletionStage<List<PeerAddresses>> ask(PeerId peer, byte[] key) {
-            return question(peer, KadMessage.getProviders(key)).thenApply(answer -> {
-                boolean sameMachine = isOnSameMachine(peer);
-                answer.providers().stream()
-                        .limit(Limits.HEARD_PROVIDERS)
-                        .map(each -> new PeerAddresses(each.id(), scope.credible(each.addresses(), sameMachine)))
-                        .forEach(found::add);
-                return heard(peer, answer);
-            });
-        }
-
-        @Override
-        public CompletionStage<Void> connect(PeerId peer, Collection<Multiaddr> addresses) {
-            return Dht.this.connect(peer, addresses);
-        }
-
-        @Override
-        public boolean isConnected(PeerId peer) {
-            return Dht.this.isConnected(peer);
-        }
-
-        @Override
-        public boolean isEnough() {
-            return found.isEnough();
-        }
-
-        @Override
-        public Cancellable timer(Runnable task) {
-            return Dht.this.timer(task);
-        }
+    private Search searchBy(KadMessage question, BiConsumer<PeerId, KadMessage> onAnswer) {
+        Search.Query query = (peer, caller) -> ask(peer, question, caller).thenApply(answer -> {
+            onAnswer.accept(peer, answer);
+            return heard(peer, answer);
+        });
+        return new Search(new Lookup(KadId.of(question.key()), shape), query, this);
     }
 
-    /** Tells the peers nearest to keys that we have what they stand for; see {@link Announcer}. */
-    CompletableFuture<List<Integer>> provide(List<byte[]> keys) {
-        return new Announcer(this, shape.width(), keys).start();
+    private CompletableFuture<Neighbourhood> start(byte[] key, Search search) {
+        return search.start(table.nearest(KadId.of(key), shape.width()));
+    }
+
+    /** Sends provider records; see {@link Announcer#start}. Fails with NO_ADDRESS if this DHT cannot be used now. */
+    CompletableFuture<List<Integer>> provide(List<byte[]> keys, BooleanSupplier cancelled) {
+        return keeper.refillIfEmpty().thenCompose(refilled -> {
+            String name = scope == Scope.WAN ? "public DHT" : "DHT";
+            if (table.size() == 0) {
+                return unusable("no peer of the " + name + " is connected");
+            }
+            if (scope.credible(host.addresses(), true).isEmpty()) {
+                return unusable("no address of ours can be reached by the peers of the " + name);
+            }
+            return new Announcer(this, shape.width(), keys, cancelled).start();
+        });
+    }
+
+    private static <T> CompletableFuture<T> unusable(String reason) {
+        return CompletableFuture.failedFuture(new NetworkException(NetworkException.Reason.NO_ADDRESS, reason));
     }
 
     @Override
@@ -308,33 +227,28 @@ final class Dht implements Search.World, Announcer.World {
                 });
     }
 
-    /** True if the peers of this network could reach us: without that there is nothing to announce. */
-    boolean canProvide() {
-        return !scope.credible(host.addresses(), true).isEmpty();
-    }
-
-    @Override
-    public CompletionStage<List<PeerAddresses>> ask(PeerId peer, byte[] key) {
-        return question(peer, KadMessage.findNode(key)).thenApply(answer -> heard(peer, answer));
-    }
-
-    private CompletableFuture<KadMessage> question(PeerId peer, KadMessage question) {
-        return parts.requests.ask(peer, scope, question).whenComplete((answer, error) -> {
+    private CompletableFuture<KadMessage> ask(PeerId peer, KadMessage question, Requests.Caller caller) {
+        return parts.requests.ask(peer, scope, question, caller).whenComplete((answer, error) -> {
             if (error != null) {
-                failed(peer, error);
-            } else if (scope.accepts(place(peer))) {
-                answered(peer);
+                keeper.failed(peer, error);
+            } else if (scope.accepts(keeper.place(peer))) {
+                keeper.answered(peer);
             }
         });
     }
 
     private boolean isOnSameMachine(PeerId peer) {
-        return place(peer).remotes().stream().anyMatch(Addresses::isLoopback);
+        return keeper.place(peer).remotes().stream().anyMatch(Addresses::isLoopback);
+    }
+
+    private Set<PeerId> connected() {
+        return host.connections().stream().map(Connection::remotePeer).collect(Collectors.toSet());
     }
 
     /** Peers that somebody named: those that may be asked, with the addresses that are believed. */
     private List<PeerAddresses> heard(PeerId from, KadMessage answer) {
         boolean sameMachine = isOnSameMachine(from);
+        Set<PeerId> connected = connected();
         List<PeerAddresses> heard = new ArrayList<>();
         for (KadMessage.Peer each : answer.closer()) {
             if (heard.size() == Limits.HEARD_PEERS) {
@@ -347,7 +261,7 @@ final class Dht implements Search.World, Announcer.World {
             Set<Multiaddr> all = new LinkedHashSet<>(told);
             all.addAll(host.peerstore().addresses(each.id()));
             if (scope.canAsk(all)) {
-                if (!isConnected(each.id())) {
+                if (!connected.contains(each.id())) {
                     host.peerstore().addAddresses(each.id(), told, Limits.TOLD_TTL);
                 }
                 heard.add(new PeerAddresses(each.id(), told));
@@ -390,17 +304,12 @@ final class Dht implements Search.World, Announcer.World {
 
     /** The interval is over. */
     void refreshRegularly() {
-        answers.expire(now());
         refresher.refreshRegularly();
-    }
-
-    private long now() {
-        return parts.means().executors().nanoTime();
     }
 
     /** Ends streams and questions. */
     void close() {
-        closed = true;
+        keeper.close();
         parts.requests.close();
         server.close();
         refresher.close();

@@ -13,6 +13,7 @@
  */
 package org.pinion.libp2p.kad;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Small help with failures of stages. */
@@ -21,6 +22,17 @@ final class Failures {
 
     static Throwable cause(Throwable error) {
         return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    }
+
+    /** Completes {@code to} with the outcome of {@code from}. */
+    static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
+        from.whenComplete((value, error) -> {
+            if (error == null) {
+                to.complete(value);
+            } else {
+                to.completeExceptionally(cause(error));
+            }
+        });
     }
 
     static String message(Throwable error) {

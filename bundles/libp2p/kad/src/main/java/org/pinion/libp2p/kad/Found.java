@@ -51,7 +51,8 @@ final class Found {
         }
     }
 
-    boolean isEnough() {
-        return enough.isDone();
+    /** Runs a task, on any thread, when enough were found or the caller has cancelled. */
+    void whenEnough(Runnable task) {
+        enough.whenComplete((none, cancelled) -> task.run());
     }
 }

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.libp2p.api.DhtOptions;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Routing;
 import org.pinion.libp2p.api.RoutingSettings;
@@ -25,7 +26,7 @@ import org.pinion.spi.exec.Executors;
 
 /**
  * Peer routing by the Kademlia DHT of IPFS, on private networks and on the public one. Each open routing has one thread,
- * on which its stages complete.
+ * on which its stages complete, and a second one if it has a record store.
  */
 @Component(service = Routings.class)
 public final class KadRoutings implements Routings {
@@ -44,8 +45,13 @@ public final class KadRoutings implements Routings {
 
     @Override
     public Routing open(Host host, RoutingSettings settings) {
+        return open(host, settings, DhtOptions.DEFAULT);
+    }
+
+    @Override
+    public Routing open(Host host, RoutingSettings settings, DhtOptions options) {
         Kademlia.Means means = new Kademlia.Means(executors, new SplittableRandom(), Links::onLink);
-        Kademlia routing = new Kademlia(host, settings, means);
+        Kademlia routing = new Kademlia(host, settings, options, means);
         routing.start();
         return routing;
     }

@@ -15,6 +15,7 @@ package org.pinion.libp2p.kad;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -31,6 +32,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.DhtOptions;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.NetworkException;
@@ -49,7 +51,9 @@ import org.pinion.spi.exec.Lane;
 final class Kademlia implements Routing {
     private final Host host;
     private final RoutingSettings settings;
+    private final boolean expectsWan;
     private final Lane lane;
+    private final ServerRecords records;
     private final List<Dht> dhts = new ArrayList<>();
     private final Map<PeerId, CompletableFuture<List<Multiaddr>>> finds = new HashMap<>();
     private final Set<CompletableFuture<?>> waiting = new HashSet<>();
@@ -65,17 +69,20 @@ final class Kademlia implements Routing {
      */
     record Means(Executors executors, RandomGenerator random, Predicate<InetAddress> onLink) {}
 
-    Kademlia(Host host, RoutingSettings settings, Means means) {
+    Kademlia(Host host, RoutingSettings settings, DhtOptions options, Means means) {
         this.host = host;
         this.settings = settings;
+        expectsWan = options.expectsWan();
         String id = host.id().toString();
         lane = means.executors().lane("libp2p.kad." + id.substring(Math.max(0, id.length() - 6)), Limits.QUEUED);
-        Requests requests = new Requests(host, lane, settings.requestTimeout());
+        Requests requests = new Requests(host, lane, settings.requestTimeout(), means.executors()::nanoTime);
+        records = new ServerRecords(options.records(), lane, means.executors(), this::updateModes);
+        Dht.Parts parts = new Dht.Parts(host, settings, lane, requests, records, means);
         if (settings.lan() != Mode.OFF) {
-            dhts.add(new Dht(Scope.LAN, settings.lan(), new Dht.Parts(host, settings, lane, requests, means)));
+            dhts.add(new Dht(Scope.LAN, settings.lan(), parts));
         }
         if (settings.wan() != Mode.OFF) {
-            dhts.add(new Dht(Scope.WAN, settings.wan(), new Dht.Parts(host, settings, lane, requests, means)));
+            dhts.add(new Dht(Scope.WAN, settings.wan(), parts));
         }
     }
 
@@ -89,12 +96,18 @@ final class Kademlia implements Routing {
             }
         } catch (IllegalStateException e) {
             served.forEach(Dht::unserve);
+            records.close();
             lane.close();
             throw e;
         }
         registration = host.listen(new Watcher());
         lane.executeAlways(() -> dhts.forEach(dht -> dht.refresh()));
+        lane.executeAlways(records::start);
         refreshLater();
+    }
+
+    private void updateModes() {
+        dhts.forEach(dht -> dht.serve(host.reachability()));
     }
 
     private void refreshLater() {
@@ -111,12 +124,13 @@ final class Kademlia implements Routing {
     private final class Watcher implements HostListener {
         @Override
         public void peerIdentified(PeerInfo info) {
-            lane.executeAlways(() -> dhts.forEach(dht -> dht.identified(info.id(), info.protocols())));
+            lane.executeAlways(() -> dhts.forEach(dht -> dht.keeper().identified(info.id(), info.protocols())));
         }
 
         @Override
         public void reachabilityChanged(Reachability reachability) {
-            dhts.forEach(dht -> dht.serve(reachability));
+            // in the lane, so that it cannot race with a change of the record store
+            lane.executeAlways(Kademlia.this::updateModes);
         }
     }
 
@@ -138,7 +152,7 @@ final class Kademlia implements Routing {
                 finds.put(peer, running);
                 running.whenComplete((addresses, error) -> finds.remove(peer));
             }
-            forward(running, result);
+            Failures.forward(running, result);
         });
     }
 
@@ -231,32 +245,31 @@ final class Kademlia implements Routing {
             if (tooMany(result)) {
                 return;
             }
-            List<Dht> able = dhts.stream()
-                    .filter(dht -> !dht.peers().isEmpty() && dht.canProvide())
-                    .toList();
-            if (able.isEmpty()) {
-                boolean alone = peers().isEmpty();
-                result.completeExceptionally(new NetworkException(
-                        Reason.NO_ADDRESS,
-                        alone
-                                ? "no peer of the DHT is connected"
-                                : "no address of ours can be reached by the peers of the DHT"));
-                return;
-            }
-            all(able.stream().map(dht -> dht.provide(wanted)).toList()).thenAccept(taken -> {
-                List<Integer> sums = new ArrayList<>();
-                for (int i = 0; i < wanted.size(); i++) {
-                    int key = i;
-                    sums.add(taken.stream().mapToInt(each -> each.get(key)).sum());
-                }
-                result.complete(sums);
-            });
+            Map<Scope, CompletableFuture<List<Integer>>> sent = new EnumMap<>(Scope.class);
+            dhts.forEach(dht -> sent.put(dht.scope(), dht.provide(wanted, result::isDone)));
+            CompletableFuture.allOf(sent.values().toArray(CompletableFuture[]::new))
+                    .whenComplete((done, error) -> {
+                        CompletableFuture<List<Integer>> decisive =
+                                sent.getOrDefault(usesWan() ? Scope.WAN : Scope.LAN, sent.get(Scope.WAN));
+                        if (decisive == null) {
+                            result.completeExceptionally(new NetworkException(Reason.NO_ADDRESS, "both DHTs are off"));
+                        } else {
+                            Failures.forward(decisive, result);
+                        }
+                    });
         });
+    }
+
+    /** Whether content should be findable from the public network, for which records on the LAN are no help. */
+    private boolean usesWan() {
+        return dhts.stream()
+                .anyMatch(dht ->
+                        dht.scope() == Scope.WAN && (expectsWan || dht.keeper().hadPeers()));
     }
 
     @Override
     public CompletionStage<Void> refresh() {
-        return inLane(result -> forward(
+        return inLane(result -> Failures.forward(
                 CompletableFuture.allOf(dhts.stream().map(Dht::refresh).toArray(CompletableFuture[]::new)), result));
     }
 
@@ -292,16 +305,6 @@ final class Kademlia implements Routing {
         return result;
     }
 
-    private static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
-        from.whenComplete((value, error) -> {
-            if (error == null) {
-                to.complete(value);
-            } else {
-                to.completeExceptionally(Failures.cause(error));
-            }
-        });
-    }
-
     private static NetworkException closedError() {
         return new NetworkException(Reason.CLOSED, "the routing is closed");
     }
@@ -320,5 +323,6 @@ final class Kademlia implements Routing {
             dhts.forEach(Dht::close);
         });
         lane.close();
+        records.close();
     }
 }

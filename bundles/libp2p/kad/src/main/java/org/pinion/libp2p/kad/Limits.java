@@ -14,6 +14,7 @@
 package org.pinion.libp2p.kad;
 
 import java.time.Duration;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
 
 /** Fixed bounds. */
 final class Limits {
@@ -21,8 +22,20 @@ final class Limits {
     static final int REQUEST_BYTES = 32 * 1024;
     /** Largest answer: those of live peers stay below 64 KiB. */
     static final int ANSWER_BYTES = 256 * 1024;
-    /** Questions that are under way at once. */
-    static final int REQUESTS = 128;
+    /** Largest response to GET_PROVIDERS: Kubo returns every provider of popular content. */
+    static final int PROVIDERS_ANSWER_BYTES = 1024 * 1024;
+
+    /** Requests in flight that are not overdue. */
+    static final int REQUESTS = 256;
+
+    /** Overdue requests that wait for their timeout without holding up others. */
+    static final int OVERDUE_REQUESTS = 512;
+
+    /** Peers whose last request was overdue and never answered. */
+    static final int SILENT_PEERS = 1024;
+
+    /** Evicted peers through which an empty routing table is refilled. */
+    static final int EVICTED_PEERS = 64;
     /** Questions that wait for their turn. */
     static final int WAITING_REQUESTS = 4096;
     /** Open streams of all peers that ask. */
@@ -49,12 +62,10 @@ final class Limits {
 
     /** Longest key of a provider. */
     static final int PROVIDER_KEY_BYTES = 80;
-    /** Provider entries of all keys; those of a peer that serves the public network take some 25 MB. */
-    static final int PROVIDERS = 65_536;
     /** Provider entries of one key. */
     static final int PROVIDERS_PER_KEY = 256;
-    /** Providers in one answer. */
-    static final int PROVIDERS_TOLD = 64;
+    /** Bytes of provider addresses in one response; further providers are named without addresses. */
+    static final int PROVIDER_ADDRESS_BYTES = 96 * 1024;
     /** How long a provider is believed without hearing of it again. */
     static final Duration PROVIDER_TTL = Duration.ofHours(48);
     /** How long its addresses are. */
@@ -63,12 +74,10 @@ final class Limits {
     /** Keys that are announced together. */
     static final int ANNOUNCED_KEYS = 16_384;
     /** Peers that one answer may name as providers. */
-    static final int HEARD_PROVIDERS = 256;
+    static final int HEARD_PROVIDERS = 1024;
 
-    /** Stored values. */
-    static final int VALUES = 1024;
     /** Largest stored value. */
-    static final int VALUE_BYTES = 8 * 1024;
+    static final int VALUE_BYTES = IpnsRecord.MAX_BYTES;
     /** How long a value is kept. */
     static final Duration VALUE_TTL = Duration.ofHours(48);
 

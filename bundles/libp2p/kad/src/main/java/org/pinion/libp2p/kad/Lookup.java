@@ -20,17 +20,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * Which peers a search asks, and when it ends: it goes to the nearest peers it heard of, some at once, until the nearest
- * few that are reachable have all answered. No clock, no I/O; one thread.
+ * few that are reachable have all answered. An overdue peer is passed over like a failed one, but its late response still
+ * counts. No clock, no I/O; one thread.
  *
  * @spec https://github.com/libp2p/specs/blob/master/kad-dht/README.md
  */
 final class Lookup {
     /** Peers that are remembered; beyond it the farthest that were not asked are forgotten. */
     static final int MAX_PEERS = 1024;
+
+    /** A lookup ends without its overdue peers if this many of the closest peers responded for each of them. */
+    private static final int RESPONSES_PER_OVERDUE = 3;
 
     /**
      * How a search goes.
@@ -44,6 +49,7 @@ final class Lookup {
     private enum State {
         HEARD,
         WAITING,
+        OVERDUE,
         ANSWERED,
         FAILED
     }
@@ -90,37 +96,28 @@ final class Lookup {
         }
     }
 
-    /** The peers to ask now; empty when enough are being asked, or the search is over. */
+    /** The peers to ask now; empty when enough are being asked, or the nearest few have answered. */
     List<PeerId> next() {
         return done() ? List.of() : take(shape.concurrency - waiting);
     }
 
-    /** The peers of the result that were not asked when the search was over: those are asked last. */
+    /** The closest peers that have not been asked; once the lookup is {@link #done}, they are asked all at once. */
     List<PeerId> followUp() {
-        List<PeerId> unasked = nearest(shape.width, false).stream()
-                .filter(peer -> states.get(peer) == State.HEARD)
-                .toList();
-        unasked.forEach(this::ask);
-        return unasked;
+        return take(shape.width);
     }
 
     private List<PeerId> take(int count) {
-        List<PeerId> taken = new ArrayList<>();
-        for (Candidate each : order) {
-            if (taken.size() >= count) {
-                break;
-            }
-            if (states.get(each.peer) == State.HEARD) {
-                ask(each.peer);
-                taken.add(each.peer);
-            }
-        }
+        List<PeerId> taken = nearest(shape.width, Lookup::isPromising).stream()
+                .filter(peer -> states.get(peer) == State.HEARD)
+                .limit(Math.max(0, count))
+                .toList();
+        taken.forEach(peer -> states.put(peer, State.WAITING));
+        waiting += taken.size();
         return taken;
     }
 
-    private void ask(PeerId peer) {
-        states.put(peer, State.WAITING);
-        waiting++;
+    private static boolean isPromising(State state) {
+        return state != State.FAILED && state != State.OVERDUE;
     }
 
     void answered(PeerId peer) {
@@ -131,34 +128,65 @@ final class Lookup {
         settle(peer, State.FAILED);
     }
 
+    /** The peer takes much longer than others, so another one is asked in its place. */
+    void overdue(PeerId peer) {
+        settle(peer, State.OVERDUE);
+    }
+
     private void settle(PeerId peer, State state) {
         if (states.replace(peer, State.WAITING, state)) {
             waiting--;
+        } else {
+            states.replace(peer, State.OVERDUE, state);
         }
     }
 
-    /** True while answers are outstanding. */
+    /** True while responses are outstanding that are not overdue. */
     boolean waits() {
         return waiting > 0;
     }
 
-    /** True if the nearest have answered, or nobody is left. */
+    /** True if the nearest few have answered, or nobody is left. */
     boolean done() {
-        boolean nearestAnswered =
-                nearest(shape.resiliency, false).stream().allMatch(peer -> states.get(peer) == State.ANSWERED);
-        return nearestAnswered || (waiting == 0 && !states.containsValue(State.HEARD));
+        return haveAnswered(shape.resiliency);
+    }
+
+    /**
+     * True if the closest peers have responded, except for a small minority of overdue ones. When many are overdue, our own
+     * link is the likely cause, and the lookup waits for their responses or timeouts.
+     */
+    boolean finished() {
+        List<PeerId> closest = nearest(shape.width, state -> state != State.FAILED);
+        long overdue = closest.stream()
+                .filter(peer -> states.get(peer) == State.OVERDUE)
+                .count();
+        return haveAnswered(shape.width) && overdue * RESPONSES_PER_OVERDUE <= closest.size() - overdue;
+    }
+
+    private boolean haveAnswered(int count) {
+        return nearest(count, Lookup::isPromising).stream().allMatch(peer -> states.get(peer) == State.ANSWERED);
     }
 
     /** The nearest peers that answered, the nearest first. */
     List<PeerId> result() {
-        return nearest(shape.width, true);
+        return nearest(shape.width, state -> state == State.ANSWERED);
     }
 
-    private List<PeerId> nearest(int count, boolean answeredOnly) {
-        return order.stream()
-                .map(Candidate::peer)
-                .filter(peer -> answeredOnly ? states.get(peer) == State.ANSWERED : states.get(peer) != State.FAILED)
-                .limit(count)
-                .toList();
+    /** The nearest peers that were named, whether they are alive or not, the nearest first. */
+    List<PeerId> named() {
+        return nearest(shape.width, state -> true);
+    }
+
+    private List<PeerId> nearest(int count, Predicate<State> wanted) {
+        List<PeerId> nearest = new ArrayList<>(count);
+        for (Candidate each : order) {
+            if (nearest.size() == count) {
+                break;
+            }
+            if (wanted.test(states.getOrDefault(each.peer, State.FAILED))) {
+                nearest.add(each.peer);
+            }
+        }
+        return nearest;
     }
 }

@@ -98,9 +98,9 @@ final class Refresher {
         running = result;
         Duration age = settings.refreshInterval().multipliedBy(Limits.SILENT_INTERVALS);
         CompletableFuture<?>[] probes =
-                table.silent(now(), age).stream().map(dht::probe).toArray(CompletableFuture[]::new);
+                table.silent(now(), age).stream().map(dht.keeper()::probe).toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(probes)
-                .thenCompose(done -> dht.checkConnected())
+                .thenCompose(done -> dht.keeper().checkConnected())
                 .thenCompose(done -> dht.search(selfPeer.bytes()))
                 .thenCompose(done -> bucket(0, table.lastBucket()))
                 .whenComplete((done, error) -> finished(result));

@@ -16,11 +16,15 @@ package org.pinion.libp2p.kad;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
@@ -33,28 +37,50 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 
-/** Questions to other peers, each on a stream of its own; so many at once, the others wait. Belongs to the lane. */
+/**
+ * Requests to other peers, each on a stream of its own. A bounded number is in flight and the others are queued. An overdue
+ * request gives up its slot, so that silent peers cannot hold up the rest. Belongs to the lane.
+ */
 final class Requests {
+    /** The sender of a request. */
+    interface Caller {
+        /** Waits for the response or the timeout. */
+        Caller PATIENT = new Caller() {};
+
+        /** False drops the request if it is still queued. */
+        default boolean isWaiting() {
+            return true;
+        }
+
+        /** The response takes much longer than usual, or the peer left its last request unanswered. It may still come. */
+        default void overdue() {}
+    }
+
     private final Host host;
     private final Lane lane;
     private final Duration timeout;
+    private final LongSupplier nanos;
     private final Set<Call> running = new HashSet<>();
+    private final Set<Call> overdue = new HashSet<>();
     private final Deque<Call> queue = new ArrayDeque<>();
+    private final Set<PeerId> silent = new LinkedHashSet<>();
+    private final Map<Scope, ResponseTimes> times = new EnumMap<>(Scope.class);
     private boolean closed;
 
-    Requests(Host host, Lane lane, Duration timeout) {
+    Requests(Host host, Lane lane, Duration timeout, LongSupplier nanos) {
         this.host = host;
         this.lane = lane;
         this.timeout = timeout;
+        this.nanos = nanos;
     }
 
     /** Asks a peer, dialing it if need be; completes in the lane, never at once. */
-    CompletableFuture<KadMessage> ask(PeerId peer, Scope scope, KadMessage question) {
-        Call call = new Call(peer, scope.protocol(), question);
-        if (closed || queue.size() >= Limits.WAITING_REQUESTS) {
-            Reason reason = closed ? Reason.CLOSED : Reason.LIMIT;
-            lane.executeAlways(() -> call.result.completeExceptionally(
-                    new NetworkException(reason, closed ? "the routing is closed" : "too many questions wait")));
+    CompletableFuture<KadMessage> ask(PeerId peer, Scope scope, KadMessage question, Caller caller) {
+        Call call = new Call(peer, scope, question, caller);
+        if (closed) {
+            call.drop(Reason.CLOSED, "the routing is closed");
+        } else if (queue.size() >= Limits.WAITING_REQUESTS) {
+            call.drop(Reason.LIMIT, Limits.WAITING_REQUESTS + " requests are queued");
         } else {
             queue.add(call);
             startNext();
@@ -63,10 +89,14 @@ final class Requests {
     }
 
     private void startNext() {
-        while (running.size() < Limits.REQUESTS && !queue.isEmpty()) {
+        while (running.size() - overdue.size() < Limits.REQUESTS && !queue.isEmpty()) {
             Call call = queue.remove();
-            running.add(call);
-            call.start();
+            if (call.caller.isWaiting()) {
+                running.add(call);
+                call.start();
+            } else {
+                call.drop(Reason.CLOSED, "the lookup has ended");
+            }
         }
     }
 
@@ -84,17 +114,44 @@ final class Requests {
         final PeerId peer;
         final String protocol;
         final KadMessage question;
+        final Caller caller;
         final CompletableFuture<KadMessage> result = new CompletableFuture<>();
+        private final ResponseTimes usual;
         private @Nullable Stream stream;
         private @Nullable Cancellable timer;
+        private @Nullable Cancellable overdueTimer;
+        private long startedNanos;
 
-        Call(PeerId peer, String protocol, KadMessage question) {
+        Call(PeerId peer, Scope scope, KadMessage question, Caller caller) {
             this.peer = peer;
-            this.protocol = protocol;
             this.question = question;
+            this.caller = caller;
+            protocol = scope.protocol();
+            usual = times.computeIfAbsent(scope, key -> new ResponseTimes());
+        }
+
+        void drop(Reason reason, String message) {
+            lane.executeAlways(() -> result.completeExceptionally(new NetworkException(reason, message)));
+        }
+
+        private void becameOverdue() {
+            if (!running.contains(this)) {
+                return;
+            }
+            if (overdue.size() < Limits.OVERDUE_REQUESTS) {
+                overdue.add(this);
+            }
+            if (silent.add(peer) && silent.size() > Limits.SILENT_PEERS) {
+                silent.remove(silent.iterator().next());
+            }
+            caller.overdue();
+            startNext();
         }
 
         void start() {
+            startedNanos = nanos.getAsLong();
+            overdueTimer =
+                    lane.schedule(silent.contains(peer) ? Duration.ZERO : usual.overdueAfter(), this::becameOverdue);
             timer = lane.schedule(
                     timeout,
                     () -> end(
@@ -124,7 +181,10 @@ final class Requests {
                     lane.executeAlways(() -> end(null, failure));
                 }
             });
-            new MessageReader(opened, Limits.ANSWER_BYTES)
+            int limit = question.kind() == KadMessage.Kind.GET_PROVIDERS
+                    ? Limits.PROVIDERS_ANSWER_BYTES
+                    : Limits.ANSWER_BYTES;
+            new MessageReader(opened, limit)
                     .read()
                     .whenComplete((message, failure) -> lane.executeAlways(() -> answered(message, failure)));
         }
@@ -149,6 +209,14 @@ final class Requests {
             }
             if (timer != null) {
                 timer.cancel();
+            }
+            if (overdueTimer != null) {
+                overdueTimer.cancel();
+            }
+            overdue.remove(this);
+            if (answer != null) {
+                silent.remove(peer);
+                usual.add(nanos.getAsLong() - startedNanos);
             }
             if (stream != null && answer != null) {
                 stream.close();

@@ -78,6 +78,11 @@ enum Scope {
         return protocol;
     }
 
+    /** Prefixes the key of a stored record, so that the two DHTs never serve each other's records. */
+    byte[] rowKey(byte[] key) {
+        return RecordTable.concat(new byte[] {(byte) (this == LAN ? 'l' : 'w')}, key);
+    }
+
     /**
      * Where a connected peer is.
      *

@@ -19,65 +19,72 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.PeerAddresses;
 import org.pinion.spi.exec.Cancellable;
 
-/** One search for the peers near a key, or for one peer. Belongs to the lane. */
+/** Runs one {@link Lookup} on the network, for the peers near a key or for one peer. Belongs to the lane. */
 final class Search {
     private static final int MAX_TOLD = 64;
 
-    /** What a search does to the world. */
-    interface World {
-        /** Asks a peer; gives the peers that it named and that may be asked, with their believed addresses. */
-        CompletionStage<List<PeerAddresses>> ask(PeerId peer, byte[] key);
+    /** Sends the request of a search to one peer. */
+    interface Query {
+        /** Returns the peers that the response names and that may be asked, with their credible addresses. */
+        CompletionStage<List<PeerAddresses>> ask(PeerId peer, Requests.Caller caller);
+    }
 
+    /** The network, as a search uses it. */
+    interface World {
         /** Connects to the peer that is looked for. */
         CompletionStage<Void> connect(PeerId peer, Collection<Multiaddr> addresses);
 
         boolean isConnected(PeerId peer);
 
-        /** True if the search need not go on. */
-        default boolean isEnough() {
-            return false;
-        }
-
         /** Calls back when the time of the search is over. */
         Cancellable timer(Runnable task);
     }
 
-    private final byte[] key;
-    private final @Nullable PeerId wanted;
     private final Lookup lookup;
+    private final Query query;
     private final World world;
     private final Set<Multiaddr> told = new LinkedHashSet<>();
-    private final CompletableFuture<List<PeerId>> result = new CompletableFuture<>();
+    private final CompletableFuture<Neighbourhood> result = new CompletableFuture<>();
+    private @Nullable PeerId wanted;
+    private Consumer<PeerId> onClosePeer = peer -> {};
     private @Nullable Cancellable timer;
-    private boolean last;
 
-    /**
-     * A search that has not begun.
-     *
-     * @param wanted the one peer that is looked for; the search ends when it is connected. Null for all near the key
-     */
-    Search(byte[] key, @Nullable PeerId wanted, Lookup.Shape shape, World world) {
-        this.key = key;
-        this.wanted = wanted;
+    Search(Lookup lookup, Query query, World world) {
+        this.lookup = lookup;
+        this.query = query;
         this.world = world;
-        lookup = new Lookup(KadId.of(key), shape);
     }
 
-    /** Begins with these peers; completes with the nearest that answered, also when the time was over. */
-    CompletableFuture<List<PeerId>> start(Collection<PeerId> first) {
-        lookup.heard(first);
-        timer = world.timer(this::finish);
-        advance();
+    /** Makes the search end as soon as a peer is connected. */
+    Search lookingFor(PeerId peer) {
+        wanted = peer;
+        return this;
+    }
+
+    /** Reports each peer that is among the closest known ones at the time of its response. */
+    Search onClosePeer(Consumer<PeerId> listener) {
+        onClosePeer = listener;
+        return this;
+    }
+
+    /** Begins with these peers; completes with what was found, also after the timeout or {@link #stop}. */
+    CompletableFuture<Neighbourhood> start(Collection<PeerId> first) {
+        if (!result.isDone()) {
+            lookup.heard(first);
+            timer = world.timer(this::stop);
+            advance();
+        }
         return result;
     }
 
-    /** What was told about where the wanted peer is. */
+    /** The addresses that responses gave for the wanted peer. */
     Set<Multiaddr> told() {
         return told;
     }
@@ -86,19 +93,16 @@ final class Search {
         if (result.isDone()) {
             return;
         }
-        if (world.isEnough() || (wanted != null && world.isConnected(wanted))) {
-            finish();
+        if (wanted != null && world.isConnected(wanted)) {
+            stop();
             return;
         }
-        if (!last) {
-            lookup.next().forEach(this::ask);
-            if (lookup.done()) {
-                last = true;
-                lookup.followUp().forEach(this::ask);
-            }
+        lookup.next().forEach(this::ask);
+        if (lookup.done()) {
+            lookup.followUp().forEach(this::ask);
         }
-        if (last && !lookup.waits()) {
-            finish();
+        if (lookup.finished()) {
+            stop();
         }
     }
 
@@ -106,9 +110,21 @@ final class Search {
         if (wanted != null && peer.equals(wanted)) {
             // it may not serve the DHT: being reached is all that is asked of it
             world.connect(peer, told).whenComplete((connected, error) -> settle(peer, List.of(), error));
-        } else {
-            world.ask(peer, key).whenComplete((peers, error) -> settle(peer, peers, error));
+            return;
         }
+        Requests.Caller caller = new Requests.Caller() {
+            @Override
+            public boolean isWaiting() {
+                return !result.isDone();
+            }
+
+            @Override
+            public void overdue() {
+                lookup.overdue(peer);
+                advance();
+            }
+        };
+        query.ask(peer, caller).whenComplete((peers, error) -> settle(peer, peers, error));
     }
 
     private void settle(PeerId peer, @Nullable List<PeerAddresses> named, @Nullable Throwable error) {
@@ -125,14 +141,18 @@ final class Search {
                 }
             }
             lookup.heard(named.stream().map(PeerAddresses::id).toList());
+            if (lookup.named().contains(peer)) {
+                onClosePeer.accept(peer);
+            }
         }
         advance();
     }
 
-    private void finish() {
+    /** Ends the search; its queued requests are not sent. */
+    void stop() {
         if (timer != null) {
             timer.cancel();
         }
-        result.complete(lookup.result());
+        result.complete(new Neighbourhood(lookup.named(), lookup.result()));
     }
 }

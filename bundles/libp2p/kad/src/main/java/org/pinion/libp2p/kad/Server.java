@@ -40,7 +40,6 @@ final class Server {
 
     private final Lane lane;
     private final Answers answers;
-    private final Kademlia.Means means;
     private final Set<Inbound> open = new HashSet<>();
     private final Map<PeerId, Integer> streams = new HashMap<>();
     private final Set<PeerId> violators = Collections.newSetFromMap(new LinkedHashMap<>() {
@@ -53,10 +52,9 @@ final class Server {
     });
     private boolean closed;
 
-    Server(Lane lane, Answers answers, Kademlia.Means means) {
+    Server(Lane lane, Answers answers) {
         this.lane = lane;
         this.answers = answers;
-        this.means = means;
     }
 
     /** Takes over a stream that a peer opened. Any thread. */
@@ -142,20 +140,25 @@ final class Server {
         }
 
         private void answer(byte[] message, CompletableFuture<Void> done) {
-            Optional<KadMessage> answer;
+            KadMessage question;
             try {
-                boolean sameMachine = Addresses.isLoopback(stream.connection().remoteAddress());
-                answer = answers.to(
-                        KadCodec.decode(message),
-                        new Answers.Asker(
-                                stream.remotePeer(),
-                                sameMachine,
-                                means.executors().clock().instant(),
-                                means.executors().nanoTime()));
-            } catch (ProtocolException | Refusal e) {
+                question = KadCodec.decode(message);
+            } catch (ProtocolException e) {
                 broken(e);
                 return;
             }
+            boolean sameMachine = Addresses.isLoopback(stream.connection().remoteAddress());
+            answers.to(question, new Answers.Asker(stream.remotePeer(), sameMachine))
+                    .whenComplete((answer, error) -> {
+                        if (error == null) {
+                            respond(answer, done);
+                        } else {
+                            broken(error);
+                        }
+                    });
+        }
+
+        private void respond(Optional<KadMessage> answer, CompletableFuture<Void> done) {
             if (answer.isEmpty()) {
                 done.complete(null);
                 return;

@@ -16,46 +16,82 @@ package org.pinion.libp2p.kad;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 
 class AnnouncerTest {
     private static final int WIDTH = 20;
 
-    /** A network in which everybody answers. */
+    /** A network in which responses name dead peers too. */
     private static final class World implements Announcer.World {
         private final Map<PeerId, KadId> peers = new HashMap<>();
         private final Map<PeerId, Set<ByteBuffer>> told = new HashMap<>();
+        private final Set<PeerId> dead = new HashSet<>();
+        private final Deque<Runnable> lookups = new ArrayDeque<>();
         private int searches;
+        private int mostAtOnce;
         private int deaf;
 
         World(int count) {
             IntStream.range(0, count).mapToObj(TestPeers::peer).forEach(peer -> peers.put(peer, KadId.of(peer)));
         }
 
-        List<PeerId> nearest(byte[] key) {
+        List<PeerId> nearest(byte[] key, Predicate<PeerId> wanted) {
             KadId target = KadId.of(key);
             return peers.entrySet().stream()
                     .sorted(Comparator.comparing(Map.Entry::getValue, target::compareDistance))
-                    .limit(WIDTH)
                     .map(Map.Entry::getKey)
+                    .filter(wanted)
+                    .limit(WIDTH)
                     .toList();
         }
 
+        List<PeerId> nearest(byte[] key) {
+            return nearest(key, peer -> true);
+        }
+
+        boolean holds(PeerId peer, byte[] key) {
+            return told.getOrDefault(peer, Set.of()).contains(ByteBuffer.wrap(key));
+        }
+
         @Override
-        public CompletableFuture<List<PeerId>> search(byte[] key) {
+        public CompletableFuture<Neighbourhood> explore(byte[] key, Consumer<PeerId> onClosePeer) {
             searches++;
-            return CompletableFuture.completedFuture(nearest(key));
+            List<PeerId> named = nearest(key);
+            named.stream().filter(peer -> !dead.contains(peer)).forEach(onClosePeer);
+            CompletableFuture<Neighbourhood> result = new CompletableFuture<>();
+            lookups.add(() -> result.complete(new Neighbourhood(named, nearest(key, peer -> !dead.contains(peer)))));
+            mostAtOnce = Math.max(mostAtOnce, lookups.size());
+            return result;
+        }
+
+        CompletableFuture<List<Integer>> start(List<byte[]> keys) {
+            return new Announcer(this, WIDTH, keys, () -> false).start();
+        }
+
+        List<Integer> provide(List<byte[]> keys) {
+            CompletableFuture<List<Integer>> result = start(keys);
+            while (!lookups.isEmpty()) {
+                lookups.remove().run();
+            }
+            assertThat(result).isCompleted();
+            return result.join();
         }
 
         @Override
@@ -79,45 +115,58 @@ class AnnouncerTest {
         return keys;
     }
 
-    @Test
-    void manyKeysNeedFewSearchesAndAreHeldByMostOfTheirNearestPeers() {
-        World world = new World(1000);
-        List<byte[]> keys = keys(4000);
-        List<Integer> taken = new Announcer(world, WIDTH, keys).start().join();
-        assertThat(taken).hasSize(4000).containsOnly(WIDTH);
-        assertThat(world.searches).isLessThan(250);
-        long held = 0;
+    @ParameterizedTest
+    @ValueSource(ints = {250, 1000})
+    void everyKeyReachesItsClosestPeersWithFewParallelLookupsAlthoughATenthIsDead(int size) {
+        World world = new World(size);
+        IntStream.range(0, size / 10).mapToObj(TestPeers::peer).forEach(world.dead::add);
+        List<byte[]> keys = keys(2000);
+        assertThat(world.provide(keys)).hasSize(2000).containsOnly(WIDTH);
+        assertThat(world.searches).isLessThan(size / 4);
+        assertThat(world.mostAtOnce).isEqualTo(Announcer.PARALLEL_REGIONS);
         for (byte[] key : keys) {
-            List<PeerId> nearest = world.nearest(key);
-            long holders = nearest.stream()
-                    .filter(peer -> world.told.getOrDefault(peer, Set.of()).contains(ByteBuffer.wrap(key)))
-                    .count();
-            assertThat(holders).isGreaterThan(WIDTH / 4);
-            held += holders;
+            assertThat(world.nearest(key).subList(0, 14))
+                    .allMatch(peer -> world.dead.contains(peer) || world.holds(peer, key));
         }
-        assertThat(held / (double) keys.size()).isGreaterThan(0.75 * WIDTH);
     }
 
     @Test
-    void oneKeyIsHeldByExactlyItsNearest() {
+    void aSingleKeyReachesExactlyItsNearestPeersBeforeTheLookupEnds() {
         World world = new World(300);
         byte[] key = keys(1).get(0);
-        new Announcer(world, WIDTH, List.of(key)).start().join();
+        assertThat(world.start(List.of(key))).isNotDone();
         assertThat(world.told.keySet()).isEqualTo(Set.copyOf(world.nearest(key)));
+    }
+
+    @Test
+    void aKeyWhoseClosestPeersAreUnreachableFailsAndOthersSucceed() {
+        World world = new World(300);
+        List<byte[]> keys = keys(400);
+        world.dead.addAll(world.nearest(keys.get(0)));
+        List<Integer> taken = world.provide(keys);
+        assertThat(taken.get(0)).isZero();
+        assertThat(world.peers.keySet()).noneMatch(peer -> world.holds(peer, keys.get(0)));
+        assertThat(taken).filteredOn(count -> count == WIDTH).hasSizeGreaterThan(300);
+    }
+
+    @Test
+    void anOutageEndsTheBatchAfterOneLookup() {
+        World world = new World(300);
+        world.dead.addAll(world.peers.keySet());
+        assertThat(world.provide(keys(400))).containsOnly(0);
+        assertThat(world.searches).isOne();
     }
 
     @Test
     void inASmallNetworkAllTakeAllAfterOneSearch() {
         World world = new World(7);
         world.deaf = 2;
-        assertThat(new Announcer(world, WIDTH, keys(500)).start().join())
-                .hasSize(500)
-                .containsOnly(5);
+        assertThat(world.provide(keys(500))).hasSize(500).containsOnly(5);
         assertThat(world.searches).isEqualTo(1);
     }
 
     @Test
     void withoutPeersNobodyTakesAnything() {
-        assertThat(new Announcer(new World(0), WIDTH, keys(3)).start().join()).containsExactly(0, 0, 0);
+        assertThat(new World(0).provide(keys(3))).containsExactly(0, 0, 0);
     }
 }

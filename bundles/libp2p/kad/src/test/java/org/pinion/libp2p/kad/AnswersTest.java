@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.kad.KadMessage.Kind;
 import org.pinion.libp2p.kad.KadMessage.Link;
@@ -45,28 +47,33 @@ class AnswersTest {
     private final RoutingTable table = new RoutingTable(KadId.of(SELF), 20);
     private final Map<PeerId, List<Multiaddr>> addresses = new HashMap<>();
     private final Set<PeerId> connected = new HashSet<>();
-    private final Answers answers = new Answers(Scope.LAN, 20, new Answers.Known() {
-        @Override
-        public PeerId self() {
-            return SELF;
-        }
+    private final ManualExecutors executors = new ManualExecutors();
+    private final ServerRecords records = new ServerRecords(null, executors.lane("test", 16), executors, () -> {});
+    private final Answers answers = new Answers(
+            Scope.LAN,
+            20,
+            new Answers.Known() {
+                @Override
+                public PeerId self() {
+                    return SELF;
+                }
 
-        @Override
-        public List<PeerId> nearest(KadId target, int count) {
-            return table.nearest(target, count);
-        }
+                @Override
+                public List<PeerId> nearest(KadId target, int count) {
+                    return table.nearest(target, count);
+                }
 
-        @Override
-        public List<Multiaddr> addresses(PeerId peer) {
-            return addresses.getOrDefault(peer, List.of());
-        }
+                @Override
+                public List<Multiaddr> addresses(PeerId peer) {
+                    return addresses.getOrDefault(peer, List.of());
+                }
 
-        @Override
-        public boolean isConnected(PeerId peer) {
-            return connected.contains(peer);
-        }
-    });
-    private long now;
+                @Override
+                public Set<PeerId> connected() {
+                    return connected;
+                }
+            },
+            records);
 
     @BeforeEach
     void fill() {
@@ -84,11 +91,19 @@ class AnswersTest {
     }
 
     private KadMessage ask(KadMessage question) {
-        return answers.to(question, asker(ASKER)).orElseThrow();
+        return to(question, asker(ASKER)).orElseThrow();
     }
 
     private Answers.Asker asker(PeerId peer) {
-        return new Answers.Asker(peer, false, Instant.parse("2026-01-02T03:04:05.123456Z"), now);
+        return new Answers.Asker(peer, false);
+    }
+
+    private Optional<KadMessage> to(KadMessage question, Answers.Asker asker) {
+        try {
+            return answers.to(question, asker).join();
+        } catch (CompletionException e) {
+            throw (RuntimeException) e.getCause();
+        }
     }
 
     @Test
@@ -127,9 +142,8 @@ class AnswersTest {
         assertThat(ask(question).closer())
                 .isNotEmpty()
                 .allSatisfy(peer -> assertThat(peer.addresses()).doesNotContain(LOOPBACK));
-        Answers.Asker here = new Answers.Asker(ASKER, true, Instant.EPOCH, 0);
-        assertThat(answers.to(question, here).orElseThrow().closer().get(0).addresses())
-                .contains(LOOPBACK);
+        Answers.Asker here = new Answers.Asker(ASKER, true);
+        assertThat(to(question, here).orElseThrow().closer().get(0).addresses()).contains(LOOPBACK);
     }
 
     @Test
@@ -152,12 +166,11 @@ class AnswersTest {
         assertThat(answer.providers()).containsExactly(new Peer(ASKER, List.of(TestPeers.at(999)), Link.NOT_CONNECTED));
 
         addresses.remove(ASKER);
-        now = Limits.PROVIDER_ADDRESS_TTL.toNanos() + 1;
+        executors.advance(Limits.PROVIDER_ADDRESS_TTL.plusMillis(1));
         assertThat(ask(Kind.GET_PROVIDERS, BLOCK).providers().get(0).addresses())
                 .isEmpty();
-        now = Limits.PROVIDER_TTL.toNanos() + 1;
+        executors.advance(Limits.PROVIDER_TTL.minus(Limits.PROVIDER_ADDRESS_TTL));
         assertThat(ask(Kind.GET_PROVIDERS, BLOCK).providers()).isEmpty();
-        answers.expire(now);
     }
 
     @Test
@@ -169,7 +182,7 @@ class AnswersTest {
                 List.of(),
                 List.of(new Peer(TestPeers.peer(1), List.of(TestPeers.at(1)), Link.NOT_CONNECTED)),
                 0);
-        assertThatThrownBy(() -> answers.to(question, asker(ASKER))).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> to(question, asker(ASKER))).isInstanceOf(Refusal.class);
         assertThat(ask(Kind.GET_PROVIDERS, BLOCK).providers()).isEmpty();
     }
 
@@ -182,7 +195,7 @@ class AnswersTest {
     }
 
     @Test
-    void publicKeysAreStoredAndGivenAndNothingElseIs() {
+    void publicKeysAreStoredAndGivenAndInvalidValuesAreNot() {
         PrivateKey key = PrivateKey.ofEd25519Seed(new byte[32]);
         byte[] name = pk(PeerId.of(key));
         byte[] value = key.publicKey().marshal();
@@ -191,8 +204,8 @@ class AnswersTest {
         Value stored = ask(Kind.GET_VALUE, name).value();
         assertThat(stored).isNotNull();
         assertThat(stored.value()).isEqualTo(value);
-        assertThat(stored.received()).isEqualTo("2026-01-02T03:04:05.123456Z");
-        now = Limits.VALUE_TTL.toNanos() + 1;
+        assertThat(stored.received()).isEqualTo("2026-01-01T00:00:00Z");
+        executors.advance(Limits.VALUE_TTL.plusMillis(1));
         assertThat(ask(Kind.GET_VALUE, name).value()).isNull();
 
         byte[] other = pk(TestPeers.peer(1));
@@ -219,7 +232,7 @@ class AnswersTest {
         for (int round = 0; round < 5_000; round++) {
             byte[] question = KadCodecTest.mutate(seeds.get(random.nextInt(seeds.size())), random);
             try {
-                Optional<KadMessage> answer = answers.to(KadCodec.decode(question), asker(ASKER));
+                Optional<KadMessage> answer = to(KadCodec.decode(question), asker(ASKER));
                 answered += answer.isPresent() ? 1 : 0;
                 assertThat(answer.map(KadCodec::encode)
                                 .map(bytes -> bytes.length)
@@ -234,22 +247,16 @@ class AnswersTest {
     }
 
     @Test
-    void providersAreBounded() {
-        Providers providers = new Providers();
-        for (int i = 0; i < Limits.PROVIDERS_PER_KEY + 10; i++) {
-            providers.add(BLOCK, TestPeers.peer(i), List.of(), 0);
+    void aKeyKeepsAndNamesItsMostRecentProviders() {
+        int count = Limits.PROVIDERS_PER_KEY + 10;
+        for (int i = 1; i <= count; i++) {
+            addProvider(TestPeers.peer(i), TestPeers.at(i));
+            executors.advance(Duration.ofSeconds(1));
         }
-        assertThat(providers.size()).isEqualTo(providers.peers()).isEqualTo(Limits.PROVIDERS_PER_KEY);
-        assertThat(providers.get(BLOCK, 0)).hasSize(Limits.PROVIDERS_TOLD);
-        assertThat(providers.get(BLOCK, 0).get(0).id()).isEqualTo(TestPeers.peer(Limits.PROVIDERS_PER_KEY + 9));
-        for (int i = 0; i < Limits.PROVIDERS + 10; i++) {
-            providers.add(new byte[] {(byte) (i >> 16), (byte) (i >> 8), (byte) i}, SELF, List.of(), 1);
-        }
-        assertThat(providers.size()).isEqualTo(Limits.PROVIDERS);
-        assertThat(providers.peers()).isOne();
-        assertThat(providers.get(BLOCK, 1)).isEmpty();
-        providers.expire(Limits.PROVIDER_TTL.toNanos() + 2);
-        assertThat(providers.size()).isEqualTo(providers.peers()).isZero();
+        List<Peer> providers = ask(Kind.GET_PROVIDERS, BLOCK).providers();
+        assertThat(providers).hasSize(Limits.PROVIDERS_PER_KEY);
+        assertThat(providers.get(0).id()).isEqualTo(TestPeers.peer(count));
+        assertThat(providers.get(providers.size() - 1).id()).isEqualTo(TestPeers.peer(11));
     }
 
     private void addProvider(PeerId peer, Multiaddr address) {
@@ -260,7 +267,7 @@ class AnswersTest {
                 List.of(),
                 List.of(new Peer(peer, List.of(address, LOOPBACK), Link.NOT_CONNECTED)),
                 0);
-        assertThat(answers.to(question, asker(peer))).isEmpty();
+        assertThat(to(question, asker(peer))).isEmpty();
     }
 
     private static byte[] pk(PeerId peer) {

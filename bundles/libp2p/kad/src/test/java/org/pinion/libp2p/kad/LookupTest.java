@@ -78,6 +78,41 @@ class LookupTest {
     }
 
     @Test
+    void aFewOverduePeersAreReplacedAndNotWaitedFor() {
+        List<PeerId> peers = peers(1, 30);
+        lookup.heard(peers);
+        runWithSilent(peers.subList(0, 2));
+        assertThat(lookup.finished()).isTrue();
+        assertThat(lookup.result()).isEqualTo(peers.subList(2, 22));
+        assertThat(lookup.named()).isEqualTo(peers.subList(0, 20));
+    }
+
+    @Test
+    void whenMostPeersAreOverdueTheirLateResponsesAreAwaited() {
+        List<PeerId> peers = peers(1, 30);
+        lookup.heard(peers);
+        runWithSilent(peers.subList(0, 15));
+        assertThat(lookup.finished()).isFalse();
+        peers.subList(0, 15).forEach(lookup::answered);
+        assertThat(lookup.finished()).isTrue();
+        assertThat(lookup.result()).isEqualTo(peers.subList(0, 20));
+    }
+
+    private void runWithSilent(List<PeerId> silent) {
+        List<PeerId> asked;
+        do {
+            asked = lookup.done() ? lookup.followUp() : lookup.next();
+            for (PeerId peer : asked) {
+                if (silent.contains(peer)) {
+                    lookup.overdue(peer);
+                } else {
+                    lookup.answered(peer);
+                }
+            }
+        } while (!asked.isEmpty());
+    }
+
+    @Test
     void answerOfSomebodyWhoWasNotAskedCountsNothing() {
         lookup.heard(peers(1, 5));
         lookup.answered(TestPeers.peer(3));
