@@ -41,6 +41,8 @@ final class AnnouncedRows {
     static final int TOGETHER = 2048;
     /** The part of a round in which its rows come up: the rest is there to catch up. */
     private static final double SPREAD = 0.8;
+    /** Rows with the same first 10 bits are due together, so that they share a lookup. */
+    private static final long SLOT_MASK = 0xffc0_0000L;
 
     /** What is announced of what the node has, with Kubo's names. */
     enum Strategy {
@@ -87,7 +89,7 @@ final class AnnouncedRows {
 
         /** When a row comes up: its place among all possible ones says when in the round. */
         Instant due(byte[] key, Duration interval) {
-            long place = ByteBuffer.wrap(key, 1, Integer.BYTES).getInt() & 0xffff_ffffL;
+            long place = ByteBuffer.wrap(key, 1, Integer.BYTES).getInt() & SLOT_MASK;
             double part = paced ? SPREAD * place / (1L << Integer.SIZE) : 0;
             return began.plusMillis((long) (part * interval.toMillis()));
         }
@@ -131,32 +133,41 @@ final class AnnouncedRows {
         return new Marks(datastore, new Form(prefix), () -> new WriteBatch(Purpose.RECORDS));
     }
 
-    /** The first rows of what is new. */
-    List<Row> news() {
-        return first(NodeRows.NEWS, row -> true);
+    /** The row that {@link #addNew} writes. */
+    static Row newRow(Multihash hash) {
+        return new Row(NodeRows.announcement(NodeRows.NEWS, hash), NodeRows.announced(hash, Marks.HELD));
     }
 
-    /** The first rows of the round that are due. */
-    List<Row> due(Round round, Duration interval, Instant now) {
-        return first(NodeRows.RENEWAL, row -> !round.due(row.key(), interval).isAfter(now));
+    /** The first new rows from a key on. */
+    List<Row> news(byte[] from) {
+        return first(from, row -> true);
+    }
+
+    /** The first rows of the round that are due, from a key on. */
+    List<Row> due(byte[] from, Round round, Duration interval, Instant now) {
+        return first(from, row -> !round.due(row.key(), interval).isAfter(now));
+    }
+
+    boolean contains(byte[] key) {
+        return datastore.contains(Space.NODE, key);
     }
 
     /** When the next row of the round is due; null if there is none left. */
     @Nullable
     Instant nextDue(Round round, Duration interval) {
-        try (Cursor<Row> rows = rows(NodeRows.RENEWAL)) {
+        try (Cursor<Row> rows = rows(NodeRows.from(NodeRows.RENEWAL))) {
             Row next = rows.next();
             return next == null ? null : round.due(next.key(), interval);
         }
     }
 
-    private Cursor<Row> rows(byte prefix) {
-        return datastore.scan(Space.NODE, NodeRows.from(prefix), NodeRows.to(prefix));
+    private Cursor<Row> rows(byte[] from) {
+        return ReadableRows.of(datastore, from, row -> row);
     }
 
-    private List<Row> first(byte prefix, Predicate<Row> wanted) {
+    private List<Row> first(byte[] from, Predicate<Row> wanted) {
         List<Row> some = new ArrayList<>();
-        try (Cursor<Row> rows = rows(prefix)) {
+        try (Cursor<Row> rows = rows(from)) {
             for (Row row = rows.next(); row != null && wanted.test(row); row = rows.next()) {
                 some.add(row);
                 if (some.size() == TOGETHER) {

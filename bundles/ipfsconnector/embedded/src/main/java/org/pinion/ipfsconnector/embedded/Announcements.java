@@ -15,17 +15,24 @@ package org.pinion.ipfsconnector.embedded;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.AnnouncedRows.Round;
 import org.pinion.ipfsconnector.embedded.AnnouncedRows.Strategy;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
@@ -36,16 +43,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces what the node has: new pins at once, and everything again before others forget it, spread over the time. Works
- * in a lane of its own; the other methods may be called by any thread.
+ * Provides the node's content to the DHT. The root of a new pin goes out at once, beside whatever else is running. Batches
+ * of other new blocks alternate with batches of reprovides, which are spread over the interval. A key stays queued until
+ * its own record was accepted. Works in a lane of its own; the other methods may be called by any thread.
  */
 final class Announcements implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
-    /** Pins that end soon after each other are announced together. */
+    /** The blocks of pins that end soon after each other share a batch. */
     private static final Duration TOGETHER = Duration.ofSeconds(1);
 
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+    /** Batches of roots in flight, so that a new root need not wait for the one before. */
+    private static final int ROOT_BATCHES = 4;
+    /** The least time between two batches of roots, which bounds their cost under a flood of pins. */
+    private static final Duration ROOT_SPACING = Duration.ofMillis(200);
+    /** Roots that wait for priority; further ones are provided with the other new blocks. */
+    private static final int MAX_ROOTS = 1024;
     /** How long others remember what they were told. */
     private static final Duration REMEMBERED = Duration.ofHours(48);
 
@@ -65,13 +79,27 @@ final class Announcements implements AutoCloseable {
     private final Workers builder;
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean closed;
-    private volatile Announced announced;
-    private volatile long spentNanos;
-    /** In the lane. */
-    private boolean busy;
+    private final ProvideStats stats;
+    /** Guarded by itself. */
+    private final Set<Multihash> freshRoots = new LinkedHashSet<>();
 
+    // the remaining fields belong to the lane
+    private final Set<Multihash> rootsInFlight = new HashSet<>();
+    private final Set<Multihash> failedRoots = new LinkedHashSet<>();
+    private final ProvideQueue news = new ProvideQueue(NodeRows.NEWS);
+    private final ProvideQueue reprovides = new ProvideQueue(NodeRows.RENEWAL);
+    private int rootBatches;
+    private boolean spacingRoots;
+    private boolean busy;
+    private boolean building;
+    private long buildAfterNanos;
+    private boolean reprovidesFirst;
     private @Nullable Cancellable timer;
-    private Duration pause = FIRST_PAUSE;
+    private long timerNanos;
+    /** Zero unless the last batch failed completely. */
+    private Duration backoff = Duration.ZERO;
+
+    private String lastError = "";
 
     /**
      * Begins at once.
@@ -88,106 +116,293 @@ final class Announcements implements AutoCloseable {
         this.provide = provide;
         this.storage = storage;
         this.executors = executors;
-        announced = new Announced(0, 0, plan.interval(), Duration.ZERO, Duration.ZERO, null, "");
+        stats = new ProvideStats(plan.interval());
+        buildAfterNanos = executors.nanoTime();
         lane = executors.lane("ipfsconnector.embedded.announcements", 64);
         builder = executors.workers("ipfsconnector.embedded.rounds", 1, 1);
         if (plan.strategy() != Strategy.NONE) {
-            lane.execute(() -> later(TOGETHER));
+            lane.execute(() -> runWithin(TOGETHER));
         }
     }
 
     Announced announced() {
-        return announced;
+        return stats.snapshot();
     }
 
     /** A pin has come, with all that it holds. */
     void pinned(Blockstore blocks, Cid root, Kept reached) {
-        AnnouncedRows rows = new AnnouncedRows(blocks.datastore());
-        switch (plan.strategy()) {
-            case NONE -> {
-                return;
-            }
-            case ROOTS -> rows.addNew(List.of(root));
-            case PINNED, ALL -> reached.forEach(blocks.datastore(), rows::addNew);
+        if (plan.strategy() == Strategy.NONE) {
+            return;
         }
-        if (!woken.getAndSet(true)) {
-            lane.executeAlways(() -> {
-                if (!busy) {
-                    later(TOGETHER);
+        AnnouncedRows rows = new AnnouncedRows(blocks.datastore());
+        Multihash hash = root.multihash();
+        rows.addNew(List.of(root));
+        synchronized (freshRoots) {
+            if (hash.code() != Multihash.IDENTITY && freshRoots.size() < MAX_ROOTS) {
+                freshRoots.add(hash);
+            }
+        }
+        wake();
+        if (plan.strategy() != Strategy.ROOTS) {
+            reached.forEach(blocks.datastore(), cids -> {
+                List<Cid> below = cids.stream()
+                        .filter(cid -> !cid.multihash().equals(hash))
+                        .toList();
+                if (!below.isEmpty()) {
+                    rows.addNew(below);
+                    wake();
                 }
             });
         }
     }
 
-    private void later(Duration wait) {
+    private void wake() {
+        if (!woken.getAndSet(true)) {
+            lane.executeAlways(this::provideFreshRoots);
+        }
+    }
+
+    // ---- roots ----
+
+    private void provideFreshRoots() {
+        if (spacingRoots) {
+            return;
+        }
+        woken.set(false);
+        if (backoff.isZero()) {
+            runWithin(TOGETHER);
+        }
+        List<Multihash> roots;
+        synchronized (freshRoots) {
+            if (freshRoots.isEmpty() || rootBatches == ROOT_BATCHES) {
+                return;
+            }
+            roots = List.copyOf(freshRoots);
+            freshRoots.clear();
+        }
+        spacingRoots = true;
+        lane.schedule(ROOT_SPACING, () -> {
+            spacingRoots = false;
+            provideFreshRoots();
+        });
+        rootBatches++;
+        provideRoots(roots, succeeded -> {
+            rootBatches--;
+            if (succeeded) {
+                backoff = Duration.ZERO;
+            }
+            provideFreshRoots();
+        });
+    }
+
+    private void provideRoots(List<Multihash> roots, Consumer<Boolean> then) {
+        rootsInFlight.addAll(roots);
+        send(roots.stream().map(AnnouncedRows::newRow).toList(), failed -> {
+            roots.forEach(rootsInFlight::remove);
+            roots.forEach(failedRoots::remove);
+            failed.stream().limit(MAX_ROOTS - failedRoots.size()).forEach(row -> failedRoots.add(hash(row)));
+            then.accept(failed.size() < roots.size());
+        });
+    }
+
+    // ---- batches ----
+
+    /** Runs {@link #next} after a delay, unless it is due earlier. */
+    private void runWithin(Duration delay) {
+        long at = executors.nanoTime() + delay.toNanos();
+        if (timer != null && timerNanos - at <= 0) {
+            return;
+        }
+        cancelTimer();
+        timerNanos = at;
+        timer = lane.schedule(delay, this::next);
+    }
+
+    private void cancelTimer() {
         if (timer != null) {
             timer.cancel();
+            timer = null;
         }
-        timer = lane.schedule(wait, this::next);
     }
 
     private void next() {
-        woken.set(false);
+        cancelTimer();
+        if (busy) {
+            return;
+        }
         try {
             Storage there = storage.get();
-            if (busy || there == null) {
-                later(FIRST_PAUSE);
-                return;
+            if (there == null) {
+                runWithin(TOGETHER);
+            } else {
+                startBatch(new AnnouncedRows(there.datastore()), there);
             }
-            AnnouncedRows rows = new AnnouncedRows(there.datastore());
-            List<Row> some = rows.news();
-            if (some.isEmpty()) {
-                some = renewals(rows, there);
-            }
-            if (!some.isEmpty()) {
-                announce(rows, some);
-            }
-        } catch (ClusterException away) {
-            LOG.debug("nothing is announced now: {}", away.getMessage());
-            later(LONGEST_PAUSE);
+        } catch (ClusterException unreadable) {
+            stats.failure("cannot read the provide queue: " + unreadable.getMessage());
+            batchEnded(false);
         }
     }
 
-    /** What is due of the round; when there is nothing, the time of the next look is set. */
-    private List<Row> renewals(AnnouncedRows rows, Storage there) {
-        if (plan.interval().isZero()) {
-            return List.of();
+    private void startBatch(AnnouncedRows rows, Storage there) {
+        Round round = currentRound(rows, there);
+        Instant now = executors.clock().instant();
+        reprovidesFirst = !reprovidesFirst;
+        for (ProvideQueue queue : reprovidesFirst ? List.of(reprovides, news) : List.of(news, reprovides)) {
+            List<Row> batch = queue.equals(news)
+                    ? news.next(from -> withoutRoots(rows.news(from)))
+                    : round == null ? List.of() : reprovides.next(from -> rows.due(from, round, plan.interval(), now));
+            if (!batch.isEmpty()) {
+                busy = true;
+                retryRoots(succeeded -> send(batch, failed -> {
+                    queue.failed(failed);
+                    batchEnded(succeeded || failed.size() < batch.size());
+                }));
+                return;
+            }
+        }
+        if (!failedRoots.isEmpty()) {
+            busy = true;
+            retryRoots(this::batchEnded);
+            return;
+        }
+        backoff = Duration.ZERO;
+        publishFailure(rows);
+        if (round != null) {
+            Instant due = rows.nextDue(round, plan.interval());
+            Duration wait = Duration.between(now, due == null ? round.began().plus(plan.interval()) : due);
+            runWithin(wait.compareTo(TOGETHER) < 0 ? TOGETHER : wait);
+        }
+    }
+
+    /** Leaves out the roots that are provided with priority. */
+    private List<Row> withoutRoots(List<Row> batch) {
+        Set<Multihash> roots = new HashSet<>(rootsInFlight);
+        roots.addAll(failedRoots);
+        synchronized (freshRoots) {
+            roots.addAll(freshRoots);
+        }
+        return batch.stream().filter(row -> !roots.contains(hash(row))).toList();
+    }
+
+    private void retryRoots(Consumer<Boolean> then) {
+        if (failedRoots.isEmpty()) {
+            then.accept(false);
+        } else {
+            provideRoots(List.copyOf(failedRoots), then);
+        }
+    }
+
+    private void batchEnded(boolean progressed) {
+        busy = false;
+        Duration doubled = backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2);
+        backoff = progressed ? Duration.ZERO : doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
+        cancelTimer();
+        runWithin(backoff);
+    }
+
+    /**
+     * Provides keys and removes the rows of those that were accepted.
+     *
+     * @param then gets the other rows, in the lane
+     */
+    private void send(List<Row> batch, Consumer<List<Row>> then) {
+        long began = executors.nanoTime();
+        provide.apply(batch.stream()
+                        .map(row -> NodeRows.announcedHash(row.value()))
+                        .toList())
+                .whenComplete((taken, error) -> lane.executeAlways(() -> {
+                    List<Row> accepted = new ArrayList<>();
+                    List<Row> failed = new ArrayList<>();
+                    for (int i = 0; i < batch.size(); i++) {
+                        (error == null && taken.get(i) > 0 ? accepted : failed).add(batch.get(i));
+                    }
+                    if (error != null) {
+                        lastError = String.valueOf(ClusterException.of(error).getMessage());
+                    } else if (!failed.isEmpty()) {
+                        lastError = "too few of the closest DHT peers accepted the provider records of " + failed.size()
+                                + " of " + batch.size() + " keys";
+                    }
+                    then.accept(settle(accepted, failed.isEmpty(), executors.nanoTime() - began) ? failed : batch);
+                    if (!failed.isEmpty()) {
+                        stats.failure(lastError);
+                    }
+                }));
+    }
+
+    /** Counts accepted keys and removes their rows; returns false if the rows stay. */
+    private boolean settle(List<Row> accepted, boolean wholeBatch, long nanos) {
+        if (accepted.isEmpty()) {
+            return true;
+        }
+        try {
+            Storage there = storage.get();
+            if (there == null) {
+                throw new ClusterException(ErrorCode.UNAVAILABLE, "the datastore is unavailable");
+            }
+            AnnouncedRows rows = new AnnouncedRows(there.datastore());
+            rows.remove(accepted);
+            accepted.forEach(row -> failedRoots.remove(hash(row)));
+            if (wholeBatch) {
+                publishFailure(rows);
+            }
+            stats.provided(accepted.size(), nanos, executors.clock().instant());
+            return true;
+        } catch (ClusterException unwritable) {
+            lastError = "cannot update the provide queue: " + unwritable.getMessage();
+            stats.failure(lastError);
+            return false;
+        }
+    }
+
+    private void publishFailure(AnnouncedRows rows) {
+        boolean failing = !failedRoots.isEmpty() || news.awaitsRetry(rows) || reprovides.awaitsRetry(rows);
+        stats.failure(failing ? lastError : "");
+    }
+
+    private static Multihash hash(Row row) {
+        return Multihash.ofBytes(NodeRows.announcedHash(row.value()));
+    }
+
+    // ---- reprovide rounds ----
+
+    /** Returns the running round, or null if there is none; starts to build the next one when it is due. */
+    private @Nullable Round currentRound(AnnouncedRows rows, Storage there) {
+        if (plan.interval().isZero() || building) {
+            return null;
         }
         Instant now = executors.clock().instant();
         Round round = rows.round();
-        if (round == null
-                || round.strategy() != plan.strategy()
-                || !round.began().plus(plan.interval()).isAfter(now)) {
-            begin(rows, there, round, now);
-            return List.of();
+        boolean sameStrategy = round != null && round.strategy() == plan.strategy();
+        if (round != null && sameStrategy && round.began().plus(plan.interval()).isAfter(now)) {
+            return round;
         }
-        List<Row> due = rows.due(round, plan.interval(), now);
-        if (due.isEmpty()) {
-            Instant end = round.began().plus(plan.interval());
-            Instant next = rows.nextDue(round, plan.interval());
-            Duration wait = Duration.between(now, next == null ? end : next);
-            later(wait.compareTo(TOGETHER) < 0 ? TOGETHER : wait);
+        long waitNanos = buildAfterNanos - executors.nanoTime();
+        if (waitNanos > 0) {
+            runWithin(Duration.ofNanos(waitNanos));
+            return null;
         }
-        return due;
+        // Pacing is safe only while others still hold the records of a complete earlier round.
+        boolean paced = round != null
+                && sameStrategy
+                && round.began().plus(REMEMBERED).isAfter(now)
+                && rows.nextDue(round, plan.interval()) == null;
+        build(rows, there, new Round(now, paced, plan.strategy()));
+        return null;
     }
 
-    private void begin(AnnouncedRows rows, Storage there, @Nullable Round before, Instant now) {
-        boolean isRemembered = before != null
-                && before.strategy() == plan.strategy()
-                && before.began().plus(REMEMBERED).isAfter(now);
-        busy = true;
+    private void build(AnnouncedRows rows, Storage there, Round round) {
+        building = true;
         builder.call("the last round of announcements is being prepared", () -> {
-                    rows.begin(new Round(now, isRemembered, plan.strategy()), there, this::checkOpen);
+                    rows.begin(round, there, this::checkOpen);
                     return null;
                 })
                 .whenComplete((none, failure) -> lane.executeAlways(() -> {
-                    busy = false;
-                    if (failure == null) {
-                        later(Duration.ZERO);
-                    } else {
-                        LOG.debug("a round of announcements is not prepared: {}", failure.getMessage());
-                        later(LONGEST_PAUSE);
+                    building = false;
+                    if (failure != null) {
+                        LOG.debug("cannot prepare the reprovide round: {}", failure.getMessage());
+                        buildAfterNanos = executors.nanoTime() + MAX_BACKOFF.toNanos();
                     }
+                    runWithin(Duration.ZERO);
                 }));
     }
 
@@ -195,56 +410,6 @@ final class Announcements implements AutoCloseable {
         if (closed) {
             throw new CancellationException("the IPFS node is closing");
         }
-    }
-
-    private void announce(AnnouncedRows rows, List<Row> some) {
-        busy = true;
-        long began = executors.nanoTime();
-        provide.apply(some.stream()
-                        .map(row -> NodeRows.announcedHash(row.value()))
-                        .toList())
-                .whenComplete((taken, failure) -> lane.executeAlways(() -> {
-                    busy = false;
-                    String reason = failure != null
-                            ? ClusterException.of(failure).getMessage()
-                            : taken.stream().allMatch(takers -> takers == 0) ? "no peer of the DHT took it" : "";
-                    ended(rows, some, String.valueOf(reason), executors.nanoTime() - began);
-                }));
-    }
-
-    private void ended(AnnouncedRows rows, List<Row> some, String failure, long nanos) {
-        Announced before = announced;
-        if (!failure.isEmpty()) {
-            if (!failure.equals(before.failure())) {
-                LOG.info("what this node has is not announced, it is tried again: {}", failure);
-            }
-            announced = new Announced(
-                    before.total(),
-                    before.together(),
-                    before.interval(),
-                    before.average(),
-                    before.took(),
-                    before.last(),
-                    failure);
-            later(pause);
-            Duration longer = pause.multipliedBy(2);
-            pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
-            return;
-        }
-        rows.remove(some);
-        pause = FIRST_PAUSE;
-        spentNanos += nanos;
-        long total = before.total() + some.size();
-        announced = new Announced(
-                total,
-                some.size(),
-                before.interval(),
-                Duration.ofNanos(spentNanos / total),
-                Duration.ofNanos(nanos),
-                executors.clock().instant(),
-                "");
-        LOG.debug("announced {} blocks in {} ms", some.size(), nanos / 1_000_000);
-        later(Duration.ZERO);
     }
 
     @Override

@@ -161,7 +161,11 @@ public final class EmbeddedIpfs
             network = Network.open(
                     settings,
                     folder.own().resolve("ipfs").resolve("key"),
-                    new Network.Parts(hosts, exchanges, routings, executors),
+                    new Network.Parts(
+                            hosts,
+                            exchanges,
+                            DhtRecordRows.routings(routings, settings.routing(), this::storageOrNull),
+                            executors),
                     this::blocksOrNull);
         } catch (RuntimeException e) {
             parts.close();
@@ -306,6 +310,7 @@ public final class EmbeddedIpfs
     public List<Problem> problems() {
         List<Problem> all = new ArrayList<>(
                 unreachable.look(reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
+        all.addAll(routes.problems());
         Storage storage = storageOrNull();
         if (storage != null) {
             all.addAll(storage.blocks().problems());

@@ -39,6 +39,7 @@ import org.pinion.ipld.multiformats.Varint;
  * n &lt;place&gt;        = mark multihash             to be announced soon; place: its SHA-256, which orders the DHT
  * r &lt;place&gt;        = mark multihash             to be announced again in this round
  * t                = seconds paced strategy     when the round began, 8 bytes; 1 byte; text
+ * h &lt;key&gt;          = value                      a row of the DHT server's record store
  * </pre>
  */
 final class NodeRows {
@@ -52,6 +53,7 @@ final class NodeRows {
     static final byte DAMAGED_PIN = 'x';
     static final byte NEWS = 'n';
     static final byte RENEWAL = 'r';
+    static final byte DHT_RECORD = 'h';
     static final byte[] STAT = {'s'};
     static final byte[] ROUND = {'t'};
     static final byte[] NOTHING = {};

@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +28,17 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsnode.NodeRouting;
 
 /** The node's routing as others in this process use it, and its announcements. Any thread. */
 final class Routes implements NodeRouting, AutoCloseable {
+    /** Longer than a start, a short outage or the search for a relay. */
+    private static final Duration PROVIDE_PATIENCE = Duration.ofMinutes(15);
+
     private final ContentRouting routing;
+    private final LastingProblem notProviding;
     private final Announcements announcements;
 
     /** Announces what the settings want from now on. */
@@ -41,6 +48,7 @@ final class Routes implements NodeRouting, AutoCloseable {
             Supplier<@Nullable Storage> storage,
             Executors executors) {
         this.routing = routing;
+        notProviding = new LastingProblem("ipfs-not-providing", PROVIDE_PATIENCE, executors);
         Announcements.Plan plan = routing.canProvide()
                 ? settings.announcements()
                 : new Announcements.Plan(Strategy.NONE, settings.announcements().interval());
@@ -49,6 +57,16 @@ final class Routes implements NodeRouting, AutoCloseable {
 
     Announcements announcements() {
         return announcements;
+    }
+
+    /** Reports provides that keep failing. */
+    List<Problem> problems() {
+        String failure = announced().failure();
+        return notProviding.look(
+                failure.isEmpty()
+                        ? null
+                        : "other IPFS nodes may not find this node's content: " + failure
+                                + "; check its connectivity and ipfs_connector.embedded.routing_bootstrap");
     }
 
     /** Empty when the settings want nobody to be asked. */
@@ -73,7 +91,8 @@ final class Routes implements NodeRouting, AutoCloseable {
                     if (taken.contains(0)) {
                         throw new ClusterException(
                                 ErrorCode.UNAVAILABLE,
-                                "no peer of the DHT took the record of " + cids.get(taken.indexOf(0)));
+                                "too few of the closest DHT peers accepted the provider record of "
+                                        + cids.get(taken.indexOf(0)));
                     }
                 });
     }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipfsconnector.embedded.AnnouncedRows.Strategy;
@@ -37,6 +38,11 @@ class AnnouncementsTest {
     private final Pins pins = new Pins(store);
     private final List<Set<Multihash>> told = new ArrayList<>();
     private String failure = "";
+    private Predicate<Multihash> refused = hash -> false;
+    /** Batches of several keys end when this does. */
+    private CompletableFuture<Void> slowBatches = CompletableFuture.completedFuture(null);
+
+    private int attempts;
 
     private Announcements announcements(Strategy strategy) {
         return new Announcements(
@@ -47,11 +53,15 @@ class AnnouncementsTest {
     }
 
     private CompletableFuture<List<Integer>> provide(List<byte[]> keys) {
+        attempts++;
         if (!failure.isEmpty()) {
             return CompletableFuture.failedFuture(new IllegalStateException(failure));
         }
-        told.add(keys.stream().map(Multihash::ofBytes).collect(Collectors.toSet()));
-        return CompletableFuture.completedFuture(keys.stream().map(key -> 20).toList());
+        List<Multihash> hashes = keys.stream().map(Multihash::ofBytes).toList();
+        told.add(hashes.stream().filter(refused.negate()).collect(Collectors.toSet()));
+        List<Integer> taken =
+                hashes.stream().map(hash -> refused.test(hash) ? 0 : 20).toList();
+        return keys.size() == 1 ? CompletableFuture.completedFuture(taken) : slowBatches.thenApply(ended -> taken);
     }
 
     private Set<Multihash> allTold() {
@@ -106,16 +116,16 @@ class AnnouncementsTest {
     }
 
     @Test
-    void newPinsAreAnnouncedSoonAndTogether() throws Exception {
+    void rootsAreProvidedAtOnceAndTheOtherBlocksTogether() throws Exception {
         try (Announcements announcements = announcements(Strategy.PINNED)) {
             executors.advance(Duration.ofSeconds(2));
             List<Block> one = TestNode.deepFile(1, 5_000);
             List<Block> two = TestNode.deepFile(2, 5_000);
-            pin(one, announcements);
-            pin(two, announcements);
-            assertThat(told).isEmpty();
+            Cid first = pin(one, announcements);
+            Cid second = pin(two, announcements);
+            assertThat(told).containsExactly(Set.of(first.multihash()));
             executors.advance(Duration.ofSeconds(1));
-            assertThat(told).hasSize(1);
+            assertThat(told).hasSize(3).element(1).isEqualTo(Set.of(second.multihash()));
             assertThat(allTold()).containsAll(hashes(one)).containsAll(hashes(two));
             assertThat(announcements.announced().total())
                     .isEqualTo(hashes(one).size() + hashes(two).size());
@@ -168,6 +178,93 @@ class AnnouncementsTest {
             assertThat(rest).doesNotContainAnyElementsOf(first);
             rest.addAll(first);
             assertThat(rest).isEqualTo(hashes(pinned));
+        }
+    }
+
+    @Test
+    void aRootDoesNotWaitForARunningBatch() throws Exception {
+        try (Announcements announcements = announcements(Strategy.PINNED)) {
+            executors.advance(Duration.ofSeconds(2));
+            slowBatches = new CompletableFuture<>();
+            pin(TestNode.deepFile(1, 5_000), announcements);
+            executors.advance(Duration.ofSeconds(5));
+            allTold();
+            Cid root = pin(TestNode.deepFile(2, 5_000), announcements);
+            assertThat(allTold()).containsExactly(root.multihash());
+        }
+    }
+
+    @Test
+    void aStreamOfNewPinsDoesNotStarveReprovides() throws Exception {
+        List<Block> old = TestNode.deepFile(1, 5_000);
+        pin(old);
+        try (Announcements announcements = announcements(Strategy.PINNED)) {
+            // New rows are waiting whenever a batch ends.
+            for (int seed = 2; seed < 6; seed++) {
+                CompletableFuture<Void> running = slowBatches;
+                slowBatches = new CompletableFuture<>();
+                pin(TestNode.deepFile(seed, 5_000), announcements);
+                running.complete(null);
+                executors.advance(Duration.ofSeconds(2));
+            }
+            assertThat(allTold()).containsAll(hashes(old));
+        }
+    }
+
+    @Test
+    void onlyAcceptedKeysCountAndTheOthersAreRetriedWithAVisibleError() throws Exception {
+        List<Block> pinned = TestNode.deepFile(1, 5_000);
+        Set<Multihash> unlucky = hashes(pinned.subList(0, 3));
+        refused = unlucky::contains;
+        try (Announcements announcements = announcements(Strategy.PINNED)) {
+            executors.advance(Duration.ofSeconds(2));
+            pin(pinned, announcements);
+            executors.advance(Duration.ofSeconds(10));
+            assertThat(announcements.announced().total())
+                    .isEqualTo(hashes(pinned).size() - 3);
+            assertThat(announcements.announced().failure()).contains("3 of 3 keys");
+
+            List<Block> later = TestNode.deepFile(2, 5_000);
+            pin(later, announcements);
+            executors.advance(Duration.ofSeconds(2));
+            assertThat(allTold()).containsAll(hashes(later));
+            assertThat(announcements.announced().failure()).isNotEmpty();
+
+            refused = hash -> false;
+            executors.advance(Duration.ofSeconds(10));
+            assertThat(allTold()).isEqualTo(unlucky);
+            assertThat(announcements.announced().failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLongOutageIsRetriedWithBoundedBackoffAndTheRootGoesFirstAfterIt() throws Exception {
+        List<Block> pinned = TestNode.deepFile(1, 5_000);
+        try (Announcements announcements = announcements(Strategy.PINNED)) {
+            executors.advance(Duration.ofSeconds(2));
+            failure = "no peer of the public DHT is connected";
+            Cid root = pin(pinned, announcements);
+            executors.advance(Duration.ofHours(1));
+            assertThat(attempts).isLessThan(50);
+            assertThat(announcements.announced().total()).isZero();
+            failure = "";
+            executors.advance(Duration.ofMinutes(5));
+            assertThat(told.get(0)).containsExactly(root.multihash());
+            assertThat(allTold()).isEqualTo(hashes(pinned));
+        }
+    }
+
+    @Test
+    void aRoundThatFollowsAnUnfinishedOneIsNotSpread() throws Exception {
+        List<Block> pinned = TestNode.deepFile(1, 5_000);
+        pin(pinned);
+        failure = "no peer of the public DHT is connected";
+        try (Announcements announcements = announcements(Strategy.ALL)) {
+            executors.advance(DAY.plusMinutes(10));
+            failure = "";
+            executors.advance(Duration.ofMinutes(5));
+            assertThat(allTold()).isEqualTo(hashes(pinned));
+            assertThat(announcements.announced().failure()).isEmpty();
         }
     }
 
