@@ -42,6 +42,9 @@ final class Limits {
     static final int INBOUND_STREAMS = 1024;
     /** Open streams of one peer that asks. */
     static final int INBOUND_STREAMS_PER_PEER = 32;
+    /** Provider records of one stream that are queued for the store. */
+    static final int UNSTORED_PER_STREAM = 16;
+
     /** A stream without a question for so long is closed. */
     static final Duration IDLE = Duration.ofMinutes(1);
 

@@ -90,6 +90,10 @@ final class Server {
         private final Stream stream;
         private final MessageReader reader;
         private @Nullable Cancellable timer;
+        /** Completes when the provider records that were read so far are stored. */
+        private CompletableFuture<?> stored = CompletableFuture.completedFuture(null);
+
+        private int unstored;
 
         Inbound(Stream stream) {
             this.stream = stream;
@@ -132,7 +136,7 @@ final class Server {
             if (error != null || message == null) {
                 broken(error);
             } else if (message.isEmpty()) {
-                end(null);
+                stored.thenRun(() -> end(null));
             } else {
                 restartTimer();
                 answer(message.get(), done);
@@ -148,14 +152,30 @@ final class Server {
                 return;
             }
             boolean sameMachine = Addresses.isLoopback(stream.connection().remoteAddress());
-            answers.to(question, new Answers.Asker(stream.remotePeer(), sameMachine))
-                    .whenComplete((answer, error) -> {
-                        if (error == null) {
-                            respond(answer, done);
-                        } else {
-                            broken(error);
-                        }
-                    });
+            Answers.Asker asker = new Answers.Asker(stream.remotePeer(), sameMachine);
+            if (question.kind() == KadMessage.Kind.ADD_PROVIDER && unstored < Limits.UNSTORED_PER_STREAM) {
+                store(question, asker);
+                done.complete(null);
+                return;
+            }
+            stored.thenCompose(earlier -> answers.to(question, asker)).whenComplete((answer, error) -> {
+                if (error == null) {
+                    respond(answer, done);
+                } else {
+                    broken(error);
+                }
+            });
+        }
+
+        /** Lets the stream read on meanwhile, which saves two thread switches per record. The store keeps the order. */
+        private void store(KadMessage record, Answers.Asker asker) {
+            unstored++;
+            stored = answers.to(record, asker).whenComplete((none, error) -> {
+                unstored--;
+                if (error != null) {
+                    broken(error);
+                }
+            });
         }
 
         private void respond(Optional<KadMessage> answer, CompletableFuture<Void> done) {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The records that the LAN and WAN servers keep for other peers. A store on disk gets a lane of its own, so that it never
- * delays lookups. Methods are called, and their futures complete, in the routing's lane. Each inbound stream and each
- * lookup has at most one operation pending, which bounds the queue.
+ * delays lookups. Methods are called, and their futures complete, in the routing's lane. The limits on inbound
+ * streams, their unstored records and lookups bound the queue.
  */
 final class ServerRecords {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.kad");
