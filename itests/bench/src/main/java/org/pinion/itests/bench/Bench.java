@@ -55,7 +55,8 @@ public final class Bench {
             "daily",
             "announce",
             "lookup",
-            "crowd");
+            "crowd",
+            "lasting");
     private static final int STARTS = 5;
     private static final int LISTINGS = 5;
     private static final int PINS = 200_000;
@@ -108,6 +109,7 @@ public final class Bench {
             case "raft" -> new RaftBench(folder.resolve("raft"), table).run();
             case "lookup" -> new LookupBench(folder.resolve("lookup"), table).run();
             case "crowd" -> new CrowdBench(folder.resolve("crowd"), table).run();
+            case "lasting" -> new LastingLoadBench(folder.resolve("lasting"), table).run();
             case "announce" -> new AnnounceBench(folder.resolve("announce"), table).run();
             case "daily" -> new DailyBench(folder.resolve("daily"), table).run();
             default -> throw new IllegalArgumentException("no part " + part + "; there are " + PARTS);

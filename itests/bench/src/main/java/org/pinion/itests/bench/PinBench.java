@@ -27,7 +27,7 @@ import org.pinion.itests.testkit.TestPeer;
  * where the programs are found, one of ours and one of the reference beside Kubo. One peer runs at a time, in turns.
  */
 final class PinBench {
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = Integer.getInteger("pinion.bench.rounds", 3);
     private static final int FIRST = 2_000;
     private static final int FIRST_OF_MANY = 10_000;
     private static final int WARM_UP_PINS = 5_000;

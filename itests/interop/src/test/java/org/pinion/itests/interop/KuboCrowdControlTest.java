@@ -15,6 +15,7 @@ package org.pinion.itests.interop;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.pinion.itests.testkit.crowd.CrowdNetwork;
@@ -29,6 +30,12 @@ class KuboCrowdControlTest extends CrowdScenarios {
     @Override
     protected int requiredRecordHolders() {
         return 1;
+    }
+
+    /** Kubo retries a failed region after five minutes. */
+    @Override
+    protected Duration providingDeadline() {
+        return Duration.ofMinutes(7);
     }
 
     @Override

@@ -64,6 +64,11 @@ public abstract class CrowdScenarios {
         return 10;
     }
 
+    /** How long the node may take to provide a file. */
+    protected Duration providingDeadline() {
+        return DEADLINE.multipliedBy(2);
+    }
+
     @BeforeAll
     void startCrowd(@TempDir Path temporary) throws IOException {
         folder = temporary;
@@ -288,7 +293,7 @@ public abstract class CrowdScenarios {
         PeerId node = provider.id();
         Await.until(
                 "the root and all leaves are findable",
-                DEADLINE.multipliedBy(2),
+                providingDeadline(),
                 () -> {
                     Predicate<Multihash> provided =
                             block -> crowd.recordHolders(block, node) >= requiredRecordHolders();

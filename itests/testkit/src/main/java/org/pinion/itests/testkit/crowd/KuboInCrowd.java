@@ -42,6 +42,8 @@ final class KuboInCrowd extends CrowdNode {
                                     .put("ID", address.peerId().orElseThrow().toString())
                                     .putArray("Addrs")
                                     .add(address.withoutPeerId().toString()));
+                    // By default Kubo asks no connected stranger for a block; the scenarios expect a node to ask them.
+                    config.withObject("/Internal/Bitswap/BroadcastControl").put("Enable", false);
                     // Kubo saves its peers hourly, and no scenario lasts that long.
                     config.withObject("/Internal").put("BackupBootstrapInterval", "1s");
                 })
