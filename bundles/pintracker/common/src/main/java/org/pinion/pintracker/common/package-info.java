@@ -13,7 +13,7 @@
  */
 /** What the pin trackers share: queues of operations, rows in the datastore, comparison with the IPFS node. */
 @Export
-@Version("2.2.0")
+@Version("2.3.0")
 @NullMarked
 package org.pinion.pintracker.common;
 
