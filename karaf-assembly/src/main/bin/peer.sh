@@ -15,20 +15,6 @@
 # In: $program_is_peer = not empty if this process is to run a peer.
 # Out: $program_jvm, $program_starter, $program_store
 
-# Whether this process has at most two CPUs, by its cgroup's quota or by the machine.
-has_few_cpus() {
-    local quota period
-    if { read -r quota period </sys/fs/cgroup/cpu.max; } 2>/dev/null && [ "$quota" != max ] && ((quota <= 2 * period)); then
-        return 0
-    fi
-    (($(nproc 2>/dev/null || echo 3) <= 2))
-}
-
-# docs/speed.md compares the choices.
-default_compiler() {
-    if has_few_cpus; then echo jvm; else echo full; fi
-}
-
 # Everything is compiled once, by the quick compiler, but for cryptography and what every byte or packet passes.
 # Java has no option that says so without printing a line. So methods go from the interpreter straight to the optimising
 # compiler, which gives up on those that it has no room for; the quick one takes these, without counters.
@@ -71,12 +57,11 @@ full_compiler() {
 pages=()
 [[ $OSTYPE != linux* ]] || pages=(-XX:+UseTransparentHugePages)
 if [ -n "$program_is_peer" ]; then
-    case ${PINION_COMPILER:-$(default_compiler)} in
-        jvm) compiler=() ;;
+    case ${PINION_COMPILER:-full} in
         quick) quick_compiler ;;
         full) full_compiler ;;
         *)
-            echo "${0##*/}: PINION_COMPILER is \"$PINION_COMPILER\": set it to quick or full, or to jvm for the defaults of the JVM" >&2
+            echo "${0##*/}: PINION_COMPILER is \"$PINION_COMPILER\": set it to quick or full, or leave it out" >&2
             exit 1
             ;;
     esac
