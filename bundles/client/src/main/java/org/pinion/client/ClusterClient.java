@@ -124,7 +124,7 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
 
     @Override
     public FollowerTemplate followerTemplate() {
-        return http.one("POST", "/config/follower-template", ApiRecords::followerTemplate);
+        return http.postDirect("/config/follower-template", ApiRecords::followerTemplate);
     }
 
     /**

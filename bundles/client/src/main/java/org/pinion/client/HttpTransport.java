@@ -80,6 +80,15 @@ final class HttpTransport implements AutoCloseable {
         return single("POST", target, body, reader);
     }
 
+    /** A POST without a body, with a hop-by-hop header whose absence tells the server that a proxy is in between. */
+    <T> T postDirect(String target, DocumentCursor.Reader<T> reader) {
+        Map<String, String> head = new LinkedHashMap<>(headers);
+        head.put("Content-Length", "0");
+        head.put("TE", "trailers");
+        head.put("Connection", "TE");
+        return document(send("POST", target, head, Body.NONE), reader);
+    }
+
     /** A request whose answer has no body. */
     void none(String method, String target) {
         try (HttpExchange exchange = exchange(method, target, null)) {
@@ -108,7 +117,11 @@ final class HttpTransport implements AutoCloseable {
     }
 
     private <T> T single(String method, String target, byte @Nullable [] body, DocumentCursor.Reader<T> reader) {
-        try (HttpExchange exchange = exchange(method, target, body)) {
+        return document(exchange(method, target, body), reader);
+    }
+
+    private static <T> T document(HttpExchange exchange, DocumentCursor.Reader<T> reader) {
+        try (exchange) {
             return exchange.read(json -> {
                 if (!json.next()) {
                     throw new IOException("it has no content");

@@ -79,6 +79,20 @@ class ClusterClientTest {
     }
 
     @Test
+    void theRequestForTheFollowerTemplateHasAHeaderThatProxiesRemove() {
+        CompletableFuture<String> request = new CompletableFuture<>();
+        RawServer.Answer answer = (head, out) -> {
+            request.complete(head);
+            RawServer.write(out, RawServer.OK + "Content-Length: 17\r\n\r\n{\"template\":\"{}\"}");
+        };
+        try (RawServer server = new RawServer(answer);
+                ClusterClient client = new ClusterClient(ClientSettings.of(server.address()))) {
+            assertThat(client.followerTemplate().json()).isEqualTo("{}");
+            assertThat(request.join()).contains("TE: trailers", "Connection: TE");
+        }
+    }
+
+    @Test
     void anErrorInTheTrailerComesAfterTheRows() {
         String row = PIN.formatted("a");
         String answer = RawServer.OK + "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(row.length()) + "\r\n"

@@ -33,7 +33,7 @@ import org.pinion.spi.part.Parts;
  */
 final class FollowerTemplateRoute {
     private static final List<String> PROXY_HEADERS =
-            List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-real-ip", "via");
+            List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via");
 
     private final Part<FollowerTemplates> templates;
     private final Supplier<HttpSettings> settings;
@@ -53,18 +53,23 @@ final class FollowerTemplateRoute {
             throw forbidden("is never sent to a web page; use ipfs-cluster-ctl follower-template");
         }
         if (settings.get().credentials().isEmpty() && !isLocal(request)) {
-            throw forbidden("this API has no basic_auth_credentials; run the command on the peer's machine, against a"
-                    + " loopback address or a Unix socket");
+            throw forbidden("this API has no basic_auth_credentials; run ipfs-cluster-ctl follower-template on the"
+                    + " peer's machine, against a loopback address or a Unix socket and not through a proxy");
         }
         exchange.header("Cache-Control", "no-store");
         return Replies.later(exchange, templates.call(FollowerTemplates::create), FollowerTemplateRoute::write);
     }
 
-    /** The client of a Unix socket has no address; that of a libp2p stream is a peer id. */
+    /**
+     * The client of a Unix socket has no address; that of a libp2p stream is a peer id. A plain nginx {@code proxy_pass} adds no
+     * header, but it removes the hop-by-hop header {@code TE}, so a direct client has to send that.
+     */
     static boolean isLocal(Exchange.Request request) {
         String remote = request.remote();
         boolean sameMachine = remote.isEmpty() || remote.startsWith("127.") || remote.equals("::1");
-        return sameMachine && PROXY_HEADERS.stream().noneMatch(request.headers()::containsKey);
+        return sameMachine
+                && request.header("te").isPresent()
+                && PROXY_HEADERS.stream().noneMatch(request.headers()::containsKey);
     }
 
     private static ClusterException forbidden(String reason) {

@@ -87,7 +87,7 @@ class FollowerTemplateTest {
     void aClientBehindAProxyNeedsCredentials() throws IOException {
         String proxied = "X-Forwarded-For: 192.0.2.1";
         try (RunningApi api = start(Map.of(), null)) {
-            assertThat(api.ask("POST", PATH, proxied))
+            assertThat(api.ask("POST", PATH, proxied, "TE: trailers"))
                     .startsWith("HTTP/1.1 403")
                     .contains("basic_auth_credentials");
         }
@@ -96,6 +96,19 @@ class FollowerTemplateTest {
             assertThat(api.ask("POST", PATH, proxied, "Authorization: Basic bWU6c2VjcmV0"))
                     .startsWith("HTTP/1.1 200")
                     .contains("Cache-Control: no-store", "hush");
+        }
+    }
+
+    @Test
+    void aProxyThatAddsNoHeaderIsRefusedToo() throws IOException {
+        try (RunningApi api = start(Map.of(), null)) {
+            // what nginx sends with a plain proxy_pass
+            assertThat(api.raw("POST " + PATH + " HTTP/1.0\r\nHost: 127.0.0.1:9094\r\nConnection: close\r\n\r\n"))
+                    .contains(" 403 ")
+                    .doesNotContain("hush");
+            assertThat(api.ask("POST", PATH)).startsWith("HTTP/1.1 403");
+            String direct = api.ask("POST", PATH, "TE: trailers", "Connection: TE");
+            assertThat(direct).startsWith("HTTP/1.1 200");
         }
     }
 
@@ -108,7 +121,8 @@ class FollowerTemplateTest {
         "12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5, false"
     })
     void onlyLoopbackAddressesAreLocal(String remote, boolean local) {
-        Exchange.Request request = new Exchange.Request("POST", PATH, Map.of(), Map.of(), Map.of(), PATH, remote);
+        Map<String, List<String>> headers = Map.of("te", List.of("trailers"));
+        Exchange.Request request = new Exchange.Request("POST", PATH, Map.of(), Map.of(), headers, PATH, remote);
         assertThat(FollowerTemplateRoute.isLocal(request)).isEqualTo(local);
     }
 }
