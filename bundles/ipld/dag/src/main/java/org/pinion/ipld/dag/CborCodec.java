@@ -41,7 +41,7 @@ final class CborCodec implements BlockCodec {
 
     @Override
     public @Nullable Object decode(byte[] block) {
-        CborReader in = reader(block);
+        CborReader in = reader(block).limited();
         Object value = in.value(0);
         in.end();
         return value;

@@ -17,9 +17,13 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -50,6 +54,8 @@ final class CborReader {
 
     private final byte[] in;
     private final Dialect dialect;
+    private @Nullable ValueLimit limit;
+    private boolean skipChecksKeys;
     private int at;
     // the head that was read last
     private int major;
@@ -65,6 +71,74 @@ final class CborReader {
         this.dialect = dialect;
     }
 
+    /** Makes {@link #value} fail beyond the {@link ValueLimit}. */
+    CborReader limited() {
+        limit = new ValueLimit();
+        return this;
+    }
+
+    /** Fails where {@link #value} and {@link #end} would, also for a repeated map key, but builds no value. */
+    void validate() {
+        CborReader copy = fork();
+        copy.skipChecksKeys = true;
+        copy.skip(0, new ArrayList<>());
+        copy.end();
+    }
+
+    /** Reads a value, but keeps of a list or a map only its kind and the links in it. */
+    @Nullable
+    Object outline() {
+        if (!isAt(LIST) && !isAt(MAP)) {
+            return value(0);
+        }
+        List<Cid> links = new ArrayList<>();
+        Object outline = isAt(LIST) ? links : Map.of("", links);
+        skip(0, links);
+        return outline;
+    }
+
+    /** Passes over the map that the reader {@link #isAt} and returns a reader at the value of each wanted key in it. */
+    Map<String, CborReader> fields(List<String> wanted) {
+        Map<String, CborReader> fields = new HashMap<>();
+        head(0);
+        for (long left = count(2); more(left); left--) {
+            head(0);
+            expect(TEXT, "a map key");
+            String key = text();
+            if (wanted.contains(key)) {
+                fields.put(key, fork());
+            }
+            skip(0, new ArrayList<>());
+        }
+        return fields;
+    }
+
+    /** Calls {@code element}, which must read one value, for each element of the list that the reader {@link #isAt}. */
+    void elements(Consumer<CborReader> element) {
+        head(0);
+        for (long left = count(1); more(left); left--) {
+            element.accept(this);
+        }
+    }
+
+    /** Whether the next value has a major type. */
+    boolean isAt(int type) {
+        return at < in.length && (in[at] & 0xff) >> 5 == type;
+    }
+
+    /** A second reader at the same position. */
+    CborReader fork() {
+        CborReader fork = new CborReader(in, dialect);
+        fork.at = at;
+        return fork;
+    }
+
+    private void countValue() {
+        if (limit != null) {
+            limit.count();
+        }
+    }
+
     void end() {
         if (at != in.length) {
             throw bad((in.length - at) + " bytes follow the value");
@@ -73,6 +147,7 @@ final class CborReader {
 
     @Nullable
     Object value(int depth) {
+        countValue();
         head(depth);
         return switch (major) {
             case UNSIGNED -> argument >= 0 ? (Object) argument : new BigInteger(Long.toUnsignedString(argument));
@@ -98,10 +173,18 @@ final class CborReader {
                 }
             }
             case MAP -> {
+                Set<String> keys = skipChecksKeys ? new HashSet<>() : null;
                 for (long left = count(2); more(left); left--) {
                     head(depth + 1);
                     expect(TEXT, "a map key");
-                    skipString();
+                    if (keys == null) {
+                        skipString();
+                    } else {
+                        String key = text();
+                        if (!keys.add(key)) {
+                            throw repeated(key);
+                        }
+                    }
                     skip(depth + 1, links);
                 }
             }
@@ -117,7 +200,7 @@ final class CborReader {
     }
 
     private List<@Nullable Object> list(int depth) {
-        List<@Nullable Object> list = new ArrayList<>();
+        List<@Nullable Object> list = new ArrayList<>(0);
         for (long left = count(1); more(left); left--) {
             list.add(value(depth + 1));
         }
@@ -125,17 +208,22 @@ final class CborReader {
     }
 
     private Map<String, @Nullable Object> map(int depth) {
-        Map<String, @Nullable Object> map = new LinkedHashMap<>();
+        Map<String, @Nullable Object> map = new LinkedHashMap<>(2);
         for (long left = count(2); more(left); left--) {
             head(depth + 1);
             expect(TEXT, "a map key");
             String key = text();
             if (map.containsKey(key)) {
-                throw bad("map key \"" + key + "\" is repeated");
+                throw repeated(key);
             }
+            countValue();
             map.put(key, value(depth + 1));
         }
         return map;
+    }
+
+    private IllegalArgumentException repeated(String key) {
+        return bad("map key \"" + key + "\" is repeated");
     }
 
     private boolean isIgnoredTag() {

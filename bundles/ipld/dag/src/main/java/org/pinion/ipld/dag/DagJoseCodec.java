@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -36,6 +37,9 @@ final class DagJoseCodec implements BlockCodec {
             List.of("aad", "ciphertext", "iv", "protected", "recipients", "tag", "unprotected"),
             "recipients",
             List.of("header", "encrypted_key"));
+    private static final List<String> KNOWN_FIELDS = Stream.of(List.of("link"), JWS.fields(), JWE.fields())
+            .flatMap(List::stream)
+            .toList();
 
     /**
      * The fields of a JWS or a JWE.
@@ -68,7 +72,51 @@ final class DagJoseCodec implements BlockCodec {
 
     @Override
     public Object decode(byte[] block) {
-        Map<?, ?> stored = DataModel.expect(Map.class, DagCbor.decode(block), "a dag-jose block");
+        CborReader in = reader(block).limited();
+        Object stored = in.value(0);
+        in.end();
+        return valueOf(DataModel.expect(Map.class, stored, "a dag-jose block"));
+    }
+
+    /** Makes the checks of {@link #decode} on outlines of the fields, and on one signature or recipient at a time. */
+    @Override
+    public List<Cid> links(byte[] block) {
+        CborReader in = reader(block);
+        in.validate();
+        Map<String, CborReader> fields = fields(in, KNOWN_FIELDS, "a dag-jose block");
+        Shape shape = Shape.of(fields);
+        Map<String, @Nullable Object> stored = outlines(fields);
+        CborReader parties = fields.get(shape.parties());
+        List<Cid> partyLinks = new ArrayList<>();
+        if (parties != null && parties.isAt(CborReader.LIST)) {
+            parties.elements(party -> {
+                Map<?, ?> outlines = outlines(fields(party, shape.partyFields(), "each of the " + shape.parties()));
+                partyLinks.addAll(DataModel.links(convert(outlines, shape.partyFields(), shape, false)));
+            });
+            // One party stands for all, so that their links keep their place among those of the other fields.
+            stored.put(shape.parties(), List.of(Map.of("header", partyLinks)));
+        }
+        return DataModel.links(valueOf(stored));
+    }
+
+    private CborReader reader(byte[] block) {
+        return new CborReader(DataModel.checkSize(name(), block));
+    }
+
+    private static Map<String, CborReader> fields(CborReader in, List<String> wanted, String what) {
+        if (!in.isAt(CborReader.MAP)) {
+            DataModel.expect(Map.class, in.outline(), what); // fails, and names the kind that is there
+        }
+        return in.fields(wanted);
+    }
+
+    private static Map<String, @Nullable Object> outlines(Map<String, CborReader> fields) {
+        Map<String, @Nullable Object> outlines = new LinkedHashMap<>();
+        fields.forEach((name, field) -> outlines.put(name, field.fork().outline()));
+        return outlines;
+    }
+
+    private static Map<String, Object> valueOf(Map<?, ?> stored) {
         Shape shape = Shape.of(stored);
         Map<String, Object> value = new LinkedHashMap<>();
         if (shape.isSigned()) {

@@ -51,6 +51,6 @@ final class JsonCodec implements BlockCodec {
 
     @Override
     public List<Cid> links(byte[] block) {
-        return dag ? DataModel.links(decode(block)) : List.of();
+        return dag ? JsonReader.links(DataModel.checkSize(name(), block)) : List.of();
     }
 }

@@ -39,29 +39,56 @@ final class JsonReader {
 
     private final byte[] in;
     private final boolean dag;
+    private final ValueLimit limit = new ValueLimit();
+    /** Not null in a scan for links, which keeps only the keys of the maps that are open. */
+    private final @Nullable List<Cid> links;
+    /** The depth of the deepest value so far, where a link or bytes are one value. */
+    private int deepest;
+
     private int at;
 
-    private JsonReader(byte[] in, boolean dag) {
+    private JsonReader(byte[] in, boolean dag, @Nullable List<Cid> links) {
         this.in = in;
         this.dag = dag;
+        this.links = links;
     }
 
     /** @param dag whether maps with the only key "/" are links and bytes */
     static @Nullable Object read(byte[] block, boolean dag) {
-        JsonReader reader = new JsonReader(block, dag);
-        Object value = reader.value(0);
-        for (; reader.at < block.length; reader.at++) {
-            if (!isSpace(block[reader.at]) && block[reader.at] != 0) {
-                throw reader.bad("unexpected content after the value");
+        return new JsonReader(block, dag, null).document();
+    }
+
+    /** The links of a dag-json block, whatever the number of its values. */
+    static List<Cid> links(byte[] block) {
+        List<Cid> links = new ArrayList<>();
+        JsonReader reader = new JsonReader(block, true, links);
+        reader.document();
+        DataModel.checkDepth(reader.deepest);
+        return links;
+    }
+
+    private @Nullable Object document() {
+        Object value = value(0);
+        for (; at < in.length; at++) {
+            if (!isSpace(in[at]) && in[at] != 0) {
+                throw bad("unexpected content after the value");
             }
         }
         return value;
+    }
+
+    private void countValue() {
+        if (links == null) {
+            limit.count();
+        }
     }
 
     private @Nullable Object value(int depth) {
         if (depth > DataModel.MAX_DEPTH + LEVELS_OF_BYTES) {
             throw bad("nested deeper than " + DataModel.MAX_DEPTH);
         }
+        countValue();
+        deepest = Math.max(deepest, depth);
         skipSpace();
         if (take('{')) {
             return map(depth);
@@ -78,13 +105,16 @@ final class JsonReader {
     }
 
     private List<@Nullable Object> list(int depth) {
-        List<@Nullable Object> list = new ArrayList<>();
+        List<@Nullable Object> list = new ArrayList<>(0);
         skipSpace();
         if (take(']')) {
             return list;
         }
         do {
-            list.add(value(depth + 1));
+            Object element = value(depth + 1);
+            if (links == null) {
+                list.add(element);
+            }
             skipSpace();
         } while (take(','));
         expect(']');
@@ -92,7 +122,8 @@ final class JsonReader {
     }
 
     private Object map(int depth) {
-        Map<String, @Nullable Object> map = new LinkedHashMap<>();
+        Map<String, @Nullable Object> map = new LinkedHashMap<>(2);
+        int deepestOutside = deepest;
         skipSpace();
         if (take('}')) {
             return map;
@@ -104,11 +135,24 @@ final class JsonReader {
                 throw bad("map key \"" + key + "\" is repeated");
             }
             expect(':');
-            map.put(key, value(depth + 1));
+            countValue();
+            Object field = value(depth + 1);
+            boolean mayBeLinkOrBytes = map.isEmpty() && (key.equals("/") || key.equals("bytes"));
+            map.put(key, links == null || mayBeLinkOrBytes ? field : null);
             skipSpace();
         } while (take(','));
         expect('}');
-        return dag && map.size() == 1 ? linkOrBytes(map) : map;
+        Object value = dag && map.size() == 1 ? linkOrBytes(map) : map;
+        if (links == null) {
+            return value;
+        }
+        if (value instanceof Cid link) {
+            links.add(link);
+        }
+        if (!(value instanceof Map)) {
+            deepest = deepestOutside;
+        }
+        return map.size() == 1 ? value : Map.of();
     }
 
     private Object linkOrBytes(Map<String, @Nullable Object> map) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -140,7 +141,9 @@ public final class CarReader implements Closeable {
     private static Map<?, ?> map(byte[] header) throws IOException {
         Object decoded;
         try {
-            decoded = DagCbor.decode(header);
+            // DagCbor is strict about tags and floats; the codec limits the number of values.
+            DagCbor.links(header);
+            decoded = CodecRegistry.require(Cid.DAG_CBOR).decode(header);
         } catch (IllegalArgumentException e) {
             throw new IOException("CAR header cannot be read: " + e.getMessage(), e);
         }
