@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
-import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.car.CarReader;
 import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.multiformats.Cid;
@@ -41,7 +40,6 @@ final class DagCommands {
     private static final int GROUP_BYTES = 1 << 20;
     private static final int GROUP_BLOCKS = 256;
     private static final int MAX_ROOTS = 100_000;
-    private static final byte[] NOTHING = {};
 
     private final Node node;
 
@@ -247,10 +245,8 @@ final class DagCommands {
 
     /** Pins what is complete here: an import asks nobody for blocks, as in Kubo. */
     private String pinned(Cid root, KuboCall call) throws IOException {
-        try (Fetcher blocks = new Fetcher(node, call.deadline(), true)) {
-            BlockSource local =
-                    cid -> cid.codec() == Cid.RAW && node.blocks().contains(cid) ? NOTHING : blocks.get(cid);
-            new DagWalk(local, new Seen(), false).run(root, (cid, data) -> {});
+        try {
+            DagWalk.requireLocal(node, root, true, call.deadline());
             Node.await(node.connector().pin(Pin.of(root, PinOptions.NONE)), call.deadline());
             return "";
         } catch (ClusterException | KuboException e) {

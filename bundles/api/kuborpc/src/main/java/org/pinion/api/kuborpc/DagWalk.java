@@ -41,6 +41,24 @@ final class DagWalk {
         this.repeat = repeat;
     }
 
+    /**
+     * Fails unless this node has a block and, if {@code recursive}, every block below it. Asks no other node.
+     *
+     * @throws KuboException for the first block that is missing or malformed, or when the call has ended
+     */
+    static void requireLocal(Node node, Cid root, boolean recursive, KuboCall.Deadline deadline) throws IOException {
+        try (Fetcher blocks = new Fetcher(node, deadline, true)) {
+            // A raw block has no links, so it need not be read.
+            BlockSource local =
+                    cid -> cid.codec() == Cid.RAW && node.blocks().contains(cid) ? new byte[0] : blocks.get(cid);
+            if (recursive) {
+                new DagWalk(local, new Seen(), false).run(root, (cid, data) -> deadline.left());
+            } else {
+                local.get(root);
+            }
+        }
+    }
+
     /** Passes over blocks that {@code there} does not know, and what is below them. */
     void skipMissing(Predicate<Cid> known) {
         there = cid -> cid.multihash().code() == Multihash.IDENTITY || known.test(cid);

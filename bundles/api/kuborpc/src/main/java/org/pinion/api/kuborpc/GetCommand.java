@@ -50,6 +50,9 @@ final class GetCommand {
             }
             List<String> names = path.names();
             String name = names.isEmpty() ? path.root().toString() : names.get(names.size() - 1);
+            if (!compress || call.flag("archive", false)) {
+                TarPaths.checkRoot(name, cid);
+            }
             long size = folder ? stat.cumulativeBytes() : stat.fileBytes();
             try (OutputStream out = Reply.bytes(call, compress ? "application/gzip" : "application/x-tar", size)) {
                 long now = call.deadline().epochSeconds();

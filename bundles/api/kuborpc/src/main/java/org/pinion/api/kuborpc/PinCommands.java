@@ -24,7 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
@@ -97,7 +96,7 @@ final class PinCommands {
         try (Fetcher blocks = new Fetcher(node, call)) {
             List<Cid> roots = ContentPath.resolve(call.args("ipfs-path"), blocks);
             for (Cid root : roots) {
-                checkOffline(root, recursive, call, blocks);
+                checkOffline(root, recursive, call);
             }
             check(roots, recursive, call, out);
             for (Cid root : roots) {
@@ -115,20 +114,12 @@ final class PinCommands {
     }
 
     /** With {@code offline=true}, refuses a pin whose blocks are not all here, because pinning would wait for them. */
-    private void checkOffline(Cid root, boolean recursive, KuboCall call, Fetcher blocks) throws IOException {
+    private void checkOffline(Cid root, boolean recursive, KuboCall call) throws IOException {
         if (!call.flag("offline", false)) {
             return;
         }
-        // A raw block has no links, so it need not be read.
-        BlockSource local =
-                cid -> cid.codec() == Cid.RAW && node.blocks().contains(cid) ? new byte[0] : blocks.get(cid);
         try {
-            if (recursive) {
-                new DagWalk(local, new Seen(), false)
-                        .run(root, (cid, data) -> call.deadline().left());
-            } else {
-                local.get(root);
-            }
+            DagWalk.requireLocal(node, root, recursive, call.deadline());
         } catch (KuboException e) {
             throw new KuboException("pin: " + e.getMessage(), e);
         }
@@ -243,7 +234,7 @@ final class PinCommands {
                 if (status(to, true, call) == IpfsPinStatus.RECURSIVE) {
                     throw new KuboException("'to' cid was already recursively pinned");
                 }
-                checkOffline(to, true, call, blocks);
+                checkOffline(to, true, call);
                 CompletableFuture<Void> pinning = node.connector().pin(pin(to, true));
                 try {
                     Node.await(pinning, call.deadline());

@@ -44,6 +44,19 @@ final class TarPaths {
         this.root = root;
     }
 
+    /** Refuses a name for the first entry that would be extracted outside the target directory. */
+    static void checkRoot(String name, Cid cid) {
+        if (hasParentSegment(name) || name.indexOf(0) >= 0) {
+            throw new KuboException("the entry \"" + name + "\" leads outside the root, which a tar archive must not"
+                    + " do; get it by its CID, " + cid);
+        }
+    }
+
+    /** Windows takes a backslash for a separator. */
+    private static boolean hasParentSegment(String path) {
+        return List.of(path.split("[/\\\\]", -1)).contains("..");
+    }
+
     /** Records that a path is a symbolic link, through which later entries could leave the root. */
     void addLink(String path) {
         links.add(key(path));
@@ -57,9 +70,7 @@ final class TarPaths {
     /** The path of an entry of a directory. */
     String resolve(String directory, String name) throws UnsafeEntryException {
         String path = GatewayRedirects.clean(directory + "/" + name + "/.").substring(1);
-        // Windows takes a backslash for a separator.
-        boolean leavesOnWindows = List.of(path.split("[/\\\\]", -1)).contains("..");
-        if (!path.startsWith(root + "/") || leavesOnWindows || name.indexOf(0) >= 0) {
+        if (!path.startsWith(root + "/") || hasParentSegment(path) || name.indexOf(0) >= 0) {
             throw new UnsafeEntryException(directory, name, "leads outside the root");
         }
         if (path.length() > MAX_PATH_CHARS) {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.Await;
@@ -57,6 +58,42 @@ class RpcOptionsTest {
     @AfterAll
     static void stop() throws Exception {
         node.stop();
+    }
+
+    @Test
+    void anImportDoesNotPinAnIncompleteDag() throws IOException, InterruptedException {
+        Cid incomplete = node.putDirectory(link("not imported", Cid.parse(NOBODY_HAS)));
+        byte[] car = node.post("dag/export?local-only=true&arg=" + incomplete, new byte[0])
+                .body();
+        assertThat(text(node.upload("dag/import", car)))
+                .contains(
+                        "\"PinErrorMsg\":\"block was not found locally (offline): ipld: could not find " + NOBODY_HAS);
+    }
+
+    @Test
+    void getRefusesAPathThatEndsAtAnEntryNamedLikeTheParent() throws IOException, InterruptedException {
+        Cid file = node.putFile("content");
+        HttpResponse<byte[]> answer = node.post("get?arg=" + node.putDirectory(link("..", file)) + "/..", new byte[0]);
+        assertThat(answer.statusCode()).isEqualTo(500);
+        assertThat(text(answer)).contains("leads outside the root", file.toString());
+    }
+
+    @Test
+    void aBlockWithTooManyValuesIsPinnedButNotDecoded() throws IOException, InterruptedException {
+        Cid file = node.putFile("below many values");
+        String json = "[" + "[],".repeat(500_000) + "{\"/\":\"" + file + "\"}]";
+        Cid cid = node.put(CodecRegistry.DAG_JSON, json.getBytes(UTF_8));
+        node.call("pin/add?arg=" + cid);
+        assertThat(node.call("refs?arg=" + cid)).contains(file.toString());
+        assertThat(text(node.get("/ipfs/" + cid + "?format=raw"))).isEqualTo(json);
+        for (HttpResponse<byte[]> refused : List.of(
+                node.post("dag/get?arg=" + cid, new byte[0]),
+                node.post("cat?arg=" + cid + "/500000", new byte[0]),
+                node.upload("dag/put", json.getBytes(UTF_8)),
+                node.get("/ipfs/" + cid + "/500000"),
+                node.get("/ipfs/" + cid + "/", "Accept", "text/html"))) {
+            assertThat(text(refused)).contains("limit of 500000 values", "block get", "format=raw");
+        }
     }
 
     @Test
