@@ -66,12 +66,14 @@ if [ -n "$program_is_peer" ]; then
             ;;
     esac
     # Blocks on their way are large and short-lived: room for all of them among what is young spares collections of the whole heap.
+    # The young generation is always resident, so it starts small and grows with the old one, which only load fills.
     # Netty's usual allocator frees large buffers and clears new ones all the time; the other keeps pieces of a megabyte,
     # and each thread the buffers that it reads into.
     # One provider of locales is enough: Java lists those of each one when the APIs start.
     # shellcheck disable=SC2206 # options are separated by blanks
     program_jvm=(
-        -XX:+UseSerialGC -Xms128m -Xmx256m -Xmn72m -XX:SurvivorRatio=2 -XX:MinHeapFreeRatio=25 "${pages[@]}"
+        -XX:+UseSerialGC -Xms96m -Xmx256m -XX:NewSize=40m -XX:MaxNewSize=72m -XX:NewRatio=1 -XX:SurvivorRatio=2
+        -XX:MinHeapFreeRatio=25 "${pages[@]}"
         -XX:MaxDirectMemorySize=128m -Xss512k -XX:+ExitOnOutOfMemoryError
         -XX:CompileCommand=quiet "${compiler[@]}"
         -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
