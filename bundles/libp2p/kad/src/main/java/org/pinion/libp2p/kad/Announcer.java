@@ -181,7 +181,7 @@ final class Announcer {
         return CompletableFuture.allOf(deliveries.values().toArray(CompletableFuture[]::new))
                 .thenRun(() -> {
                     List<PeerId> takers = deliveries.entrySet().stream()
-                            .filter(delivery -> delivery.getValue().join())
+                            .filter(delivery -> delivery.getValue().getNow(false))
                             .map(Map.Entry::getKey)
                             .toList();
                     if (takers.stream().filter(closest::contains).count() >= quorum) {

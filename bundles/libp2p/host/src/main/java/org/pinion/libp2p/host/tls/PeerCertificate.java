@@ -24,6 +24,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PSSParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 import org.bouncycastle.asn1.ASN1Encodable;
@@ -74,11 +75,11 @@ final class PeerCertificate {
      * @throws CertificateException unless the chain is one currently valid, self-signed certificate with a correctly signed
      *     libp2p extension
      */
-    static PublicKey verify(X509Certificate[] chain) throws CertificateException {
+    static PublicKey verify(X509Certificate[] chain, Clock clock) throws CertificateException {
         if (chain.length != 1) {
             throw new CertificateException("the peer sent " + chain.length + " certificates instead of one");
         }
-        return verify(chain[0].getEncoded(), Instant.now());
+        return verify(chain[0].getEncoded(), clock.instant());
     }
 
     /** The same for the DER encoding of a certificate at a given time. */

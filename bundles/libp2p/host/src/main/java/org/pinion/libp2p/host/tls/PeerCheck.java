@@ -16,6 +16,7 @@ package org.pinion.libp2p.host.tls;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -51,7 +52,7 @@ public final class PeerCheck extends X509ExtendedTrustManager {
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-        PublicKey key = PeerCertificate.verify(chain);
+        PublicKey key = PeerCertificate.verify(chain, Clock.systemUTC());
         PeerId peer = PeerId.of(key);
         if (expected.isPresent() && !expected.get().equals(peer)) {
             wrongPeer = peer;

@@ -94,10 +94,10 @@ class KeyProofTest {
         PrivateKey identity = PrivateKey.generate(KeyType.ED25519);
         HostCertificate own = HostCertificate.create(identity, new SecureRandom(), Clock.systemUTC());
 
-        assertThat(PeerCertificate.verify(new X509Certificate[] {own.certificate()}))
+        assertThat(PeerCertificate.verify(new X509Certificate[] {own.certificate()}, Clock.systemUTC()))
                 .isEqualTo(identity.publicKey());
         assertThat(own.certificate().getCriticalExtensionOIDs()).isEmpty();
-        assertThatThrownBy(() -> PeerCertificate.verify(new X509Certificate[0])).hasMessageContaining("instead of one");
+        assertThatThrownBy(() -> PeerCertificate.verify(new X509Certificate[0], Clock.systemUTC())).hasMessageContaining("instead of one");
     }
 
     @Test
@@ -106,7 +106,7 @@ class KeyProofTest {
         HostCertificate own = HostCertificate.create(PrivateKey.generate(KeyType.ED25519), new SecureRandom(), later);
 
         assertThat(own.certificate().getNotBefore()).isAfter(Instant.now());
-        assertThatThrownBy(() -> PeerCertificate.verify(new X509Certificate[] {own.certificate()}))
+        assertThatThrownBy(() -> PeerCertificate.verify(new X509Certificate[] {own.certificate()}, Clock.systemUTC()))
                 .isInstanceOf(CertificateException.class);
     }
 }
