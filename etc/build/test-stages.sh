@@ -31,6 +31,11 @@ run_stage() {
     return "$status"
 }
 
+# stage_succeeded NAME
+stage_succeeded() {
+    grep -qsx 0 "$reports/$1.exit"
+}
+
 # fail_stage NAME REASON: records a stage that cannot run.
 fail_stage() {
     mkdir -p "$reports"
