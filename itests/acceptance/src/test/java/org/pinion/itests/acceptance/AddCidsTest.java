@@ -51,6 +51,7 @@ class AddCidsTest {
         }
         peer = new TestPeer("peer", folder.resolve("peer"))
                 .init(TestCluster.SECRET, json -> {})
+                .with("PINION_COMPILER", "full") // it hashes hundreds of megabytes
                 .start();
     }
 

@@ -54,6 +54,7 @@ class ReplacedPinsetTest {
     }
 
     @Test
+    @Extended
     void theRunbooksForAChangeToRaftAndForDisasterRecoveryKeepTheOnlyCopies() throws Exception {
         startCrdtCluster();
 
@@ -86,6 +87,7 @@ class ReplacedPinsetTest {
     }
 
     @Test
+    @Extended
     void cleanupImportJoiningAndRemovalUnderRaftLeaveTheNodesPins() throws Exception {
         makePeers(RaftPeers::underRaft);
         startBoth();
