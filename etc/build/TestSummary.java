@@ -46,7 +46,7 @@ final class TestSummary {
     private static final Pattern MODULE_NOT_BUILT = Pattern.compile("\\[INFO] (.+?) \\.* ?(FAILURE|SKIPPED)( \\[.*)?");
     private static final Pattern CLASS_RAN = Pattern.compile("\\[\\w+] Tests run: [1-9].* -- in ([\\w.]+).*");
     private static final Pattern MODULE_HAD_FAILURES = Pattern.compile("\\[ERROR] Tests run: (?!.* -- in ).*");
-    private static final Pattern CLASS_IN_ID = Pattern.compile("\\[class:([\\w.]+)");
+    private static final Pattern CLASS_IN_ID = Pattern.compile("\\[class(?:-template)?:([\\w.]+)");
     private static final int MAX_LINE = 200;
     private static final int MAX_NAMES = 3;
 
@@ -169,7 +169,7 @@ final class TestSummary {
                     Matcher testClass = CLASS_IN_ID.matcher(id);
                     node.name = name;
                     node.testClass = testClass.find() ? testClass.group(1) : "";
-                    node.isClass = id.matches(".*\\[(nested-)?class:[^]]*]");
+                    node.isClass = id.matches(".*\\[(nested-)?class(-template)?:[^]]*]");
                     running.put(event, node);
                 }
                 case "type" -> node.isTest = xml.getElementText().contains("TEST");
