@@ -36,7 +36,7 @@ final class RaftBench {
     private static final int PEERS = 3;
     private static final int PINS = 200_000;
     private static final int CLIENTS = 32;
-    private static final int TURNS = 3;
+    private static final int TURNS = Integer.getInteger("pinion.bench.rounds", 3);
     private static final int ROUNDS = 3;
     /** At each of two peers, together as many as in {@link PinBench}: Java compiles the ciphers until about then. */
     private static final int WARM_UP = 30_000;
