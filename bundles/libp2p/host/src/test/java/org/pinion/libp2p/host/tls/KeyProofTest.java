@@ -97,7 +97,8 @@ class KeyProofTest {
         assertThat(PeerCertificate.verify(new X509Certificate[] {own.certificate()}, Clock.systemUTC()))
                 .isEqualTo(identity.publicKey());
         assertThat(own.certificate().getCriticalExtensionOIDs()).isEmpty();
-        assertThatThrownBy(() -> PeerCertificate.verify(new X509Certificate[0], Clock.systemUTC())).hasMessageContaining("instead of one");
+        assertThatThrownBy(() -> PeerCertificate.verify(new X509Certificate[0], Clock.systemUTC()))
+                .hasMessageContaining("instead of one");
     }
 
     @Test
