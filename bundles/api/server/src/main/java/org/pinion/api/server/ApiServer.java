@@ -61,6 +61,7 @@ public final class ApiServer implements Served {
     private static final int POOLED_HEAP_BYTES = 4 << 20;
     private static final int POOLED_DIRECT_BYTES = 16 << 20;
 
+    private final CompletableFuture<Void> guestsStopped = new CompletableFuture<>();
     private final Server server;
     private final SharedHandler handler;
     private final List<OpenSocket> listeners;
@@ -253,6 +254,11 @@ public final class ApiServer implements Served {
         moved.forEach(ApiHandler::drain);
     }
 
+    /** Completes when {@link #close} has stopped the guests that {@link #leave} kept. */
+    CompletableFuture<Void> guestsStopped() {
+        return guestsStopped;
+    }
+
     boolean isLeaving() {
         return leaving;
     }
@@ -311,6 +317,7 @@ public final class ApiServer implements Served {
         ApiHandler own = handler.own();
         own.stop();
         moved.forEach(ApiHandler::stop);
+        guestsStopped.complete(null);
         stop(server, own.api().name());
         own.requestLog().close();
     }

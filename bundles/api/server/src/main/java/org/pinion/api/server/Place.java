@@ -63,7 +63,14 @@ record Place(@Nullable ApiServer own, @Nullable ApiHandler guest, List<Stay> sta
     @Override
     public CompletableFuture<Void> drain() {
         stays.forEach(Stay::close);
+        // A leaving server still routes its open connections to the guest, which must not refuse them yet.
+        CompletableFuture<?>[] leaving = stays.stream()
+                .map(Stay::server)
+                .filter(ApiServer::isLeaving)
+                .map(ApiServer::guestsStopped)
+                .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(
+                CompletableFuture.allOf(leaving),
                 own == null ? CompletableFuture.completedFuture(null) : own.drain(),
                 guest == null ? CompletableFuture.completedFuture(null) : guest.ended());
     }
