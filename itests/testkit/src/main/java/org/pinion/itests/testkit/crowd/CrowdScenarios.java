@@ -171,7 +171,7 @@ public abstract class CrowdScenarios {
                 "the download has ended",
                 DEADLINE.multipliedBy(2),
                 () -> {
-                    // One more arrival at a time keeps the node above its high-water mark.
+                    // Trimmed peers return, which keeps the node above its high-water mark.
                     if (client.connections() < 100) {
                         dialFrom(flood, client);
                     }
