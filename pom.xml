@@ -37,10 +37,12 @@
     <module>bundles/ipld/multiformats</module>
     <module>bundles/ipld/dag</module>
     <module>bundles/spi</module>
+    <module>bundles/json</module>
     <module>bundles/exec</module>
     <module>bundles/cluster</module>
     <module>bundles/config</module>
     <module>bundles/supervision</module>
+    <module>bundles/events</module>
     <module>bundles/libp2p/api</module>
     <module>bundles/libp2p/boringssl</module>
     <module>bundles/libp2p/quic</module>
@@ -75,10 +77,12 @@
     <module>bundles/api/pinsvcapi</module>
     <module>bundles/api/webui</module>
     <module>bundles/api/kuborpc</module>
+    <module>bundles/api/gateway</module>
     <module>bundles/api/ipfsproxy</module>
     <module>bundles/observations/metrics</module>
     <module>bundles/observations/tracing</module>
     <module>bundles/client</module>
+    <module>bundles/cli/catalogue</module>
     <module>bundles/cli/launcher</module>
     <module>bundles/cli/service</module>
     <module>bundles/cli/follow</module>
@@ -163,6 +167,11 @@
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
         <artifactId>org.pinion.exec</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -179,6 +188,11 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.supervision</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.events</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -363,12 +377,22 @@
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.api.gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
         <artifactId>org.pinion.api.ipfsproxy</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.cli.catalogue</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -47,6 +47,11 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.gateway</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.pinsvcapi</artifactId>
       <scope>test</scope>
     </dependency>
@@ -73,6 +78,11 @@
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cli.catalogue</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -242,12 +252,22 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.state</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.supervision</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.events</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -105,11 +105,20 @@
     <feature>pinion-contracts</feature>
     <bundle start-level="55">mvn:org.pinion/org.pinion.exec/${project.version}</bundle>
   </feature>
+  <feature name="pinion-json" version="${project.version}">
+    <feature>pinion-contracts</feature>
+    <feature>pinion-jackson</feature>
+    <bundle start-level="50">mvn:org.pinion/org.pinion.json/${project.version}</bundle>
+  </feature>
   <feature name="pinion-config" version="${project.version}">
     <feature>pinion-exec</feature>
     <feature>pinion-jackson</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.config/${project.version}</bundle>
     <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.ClusterConfig,org.pinion.spi.config.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets"</capability>
+  </feature>
+  <feature name="pinion-events" version="${project.version}">
+    <feature>pinion-exec</feature>
+    <bundle start-level="60">mvn:org.pinion/org.pinion.events/${project.version}</bundle>
   </feature>
   <feature name="pinion-supervision" version="${project.version}">
     <feature>pinion-config</feature>
@@ -169,7 +178,7 @@
   </feature>
   <feature name="pinion-state" version="${project.version}">
     <feature>pinion-contracts</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.state/${project.version}</bundle>
   </feature>
   <feature name="pinion-consensus-common" version="${project.version}">
@@ -261,6 +270,8 @@
   </feature>
   <feature name="pinion-api-restapi" version="${project.version}">
     <feature>pinion-api-server</feature>
+    <feature>pinion-json</feature>
+    <feature>pinion-events</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.restapi/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-pinsvcapi" version="${project.version}">
@@ -271,8 +282,13 @@
     <feature>pinion-api-restapi</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.webui/${project.version}</bundle>
   </feature>
+  <feature name="pinion-api-gateway" version="${project.version}">
+    <feature>pinion-api-server</feature>
+    <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-kuborpc" version="${project.version}">
     <feature>pinion-api-server</feature>
+    <feature>pinion-api-gateway</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.kuborpc/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-ipfsproxy" version="${project.version}">
@@ -290,14 +306,18 @@
   </feature>
   <feature name="pinion-client" version="${project.version}">
     <feature>pinion-contracts</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <feature>pinion-jetty-client</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.client/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-cli-catalogue" version="${project.version}">
+    <feature>pinion-client</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.cli.catalogue/${project.version}</bundle>
   </feature>
   <feature name="pinion-cli-shell" version="${project.version}">
     <feature>pinion-exec</feature>
     <feature>pinion-shell</feature>
-    <feature>pinion-client</feature>
+    <feature>pinion-cli-catalogue</feature>
     <bundle start-level="90">mvn:org.pinion/org.pinion.cli.shell/${project.version}</bundle>
   </feature>
 
@@ -370,5 +390,6 @@
     <feature>pinion-observations-metrics</feature>
     <feature>pinion-observations-tracing</feature>
     <feature>pinion-cli-shell</feature>
+    <feature>pinion-api-gateway</feature>
   </feature>
 </features>
