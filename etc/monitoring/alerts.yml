@@ -10,7 +10,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# For Prometheus; every peer is a target of job "pinion". docs/metrics.md says how.
+# For Prometheus; every peer is a target of job "pinion". docs/operate/monitoring.md says how.
 groups:
   - name: pinion
     rules:

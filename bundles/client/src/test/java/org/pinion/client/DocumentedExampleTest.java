@@ -42,7 +42,7 @@ class DocumentedExampleTest {
 
     @Test
     void theExampleOfThePageAboutTheClientCompilesAndRuns() throws Exception {
-        String page = Files.readString(Path.of("../../docs/java-client.md"));
+        String page = Files.readString(Path.of("../../docs/develop/java-client.md"));
         int start = page.indexOf(BEGIN) + BEGIN.length();
         String code = page.substring(start, page.indexOf("```", start));
         String pin = "{\"cid\":\"bafkqaaa\",\"type\":\"pin\",\"name\":\"notes\",\"max_depth\":-1}";

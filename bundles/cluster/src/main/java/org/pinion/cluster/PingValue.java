@@ -40,7 +40,7 @@ import org.pinion.spi.health.Problem;
  * @param problems what is wrong with it, by code; the reference does not read them
  * @param since when these began, by code, where it says so
  * @param profile its cluster and role; the reference does not read it
- * @spec docs/protocols.md "Metrics over pubsub"
+ * @spec docs/develop/protocols.md "Metrics over pubsub"
  */
 record PingValue(
         String peername,

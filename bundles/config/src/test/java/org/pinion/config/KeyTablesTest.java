@@ -42,7 +42,7 @@ class KeyTablesTest {
     @Test
     void everySectionHasATableInTheDocsThatSaysWhatItsKeysAre() throws Exception {
         List<Path> pages;
-        try (Stream<Path> files = Files.list(DOCS)) {
+        try (Stream<Path> files = Files.walk(DOCS).filter(Files::isRegularFile)) {
             pages = files.filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();

@@ -26,7 +26,7 @@ import org.pinion.spi.rpc.RpcMethod.Access;
 /**
  * The methods that peers call on each other, with the reference's access rules.
  *
- * @spec docs/protocols.md "Services"
+ * @spec docs/develop/protocols.md "Services"
  */
 public final class RpcMethods {
     /** A peer's identity. */

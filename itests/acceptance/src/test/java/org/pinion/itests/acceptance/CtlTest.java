@@ -230,7 +230,7 @@ class CtlTest {
                 .isEqualTo("2\n");
     }
 
-    /** A run of every command of the table in docs/ctl.md, with what its output holds. */
+    /** A run of every command of the table in docs/reference/ctl.md, with what its output holds. */
     @Test
     void everyCommandOfTheTableWorks() throws IOException {
         Path file = Files.writeString(folder.resolve("table.txt"), "for the table");
@@ -249,7 +249,7 @@ class CtlTest {
             run.add(parts[0].replaceFirst("^((peers|pin|state|config|health|ipfs) )?([a-z]+).*", "$1$3"));
         }
         Set<String> listed = new TreeSet<>();
-        Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/ctl.md")));
+        Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/reference/ctl.md")));
         while (row.find()) {
             listed.add(row.group(1));
         }

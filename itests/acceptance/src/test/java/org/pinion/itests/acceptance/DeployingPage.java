@@ -19,9 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/** What docs/deploying.md gives for copying. */
+/** What docs/deploy/installation.md gives for copying. */
 final class DeployingPage {
-    private static final Path PAGE = Path.of("..", "..", "docs", "deploying.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "deploy/installation.md");
 
     private DeployingPage() {}
 

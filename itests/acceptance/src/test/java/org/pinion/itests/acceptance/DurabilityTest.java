@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Five peers go through a seeded sequence of changes and faults, and the guarantees of docs/guarantees.md are checked against
+ * Five peers go through a seeded sequence of changes and faults, and the guarantees of docs/concepts/guarantees.md are checked against
  * the bytes in each peer's store after every step. {@code -Dpinion.seed=N} repeats a sequence.
  */
 @Extended

@@ -180,7 +180,7 @@ class MetricsTest {
                         MONITORING.resolve("alerts.yml").toAbsolutePath().toString()));
     }
 
-    /** With the job name that docs/metrics.md gives: every peer, every rule and every panel. */
+    /** With the job name that docs/operate/monitoring.md gives: every peer, every rule and every panel. */
     @Test
     void aRealPrometheusScrapesThePeersAndAnswersTheDashboard() throws Exception {
         int port = TestPeer.freePort();

@@ -40,7 +40,7 @@ class RaftTest {
     @TempDir
     Path folder;
 
-    /** The change as docs/raft.md says. */
+    /** The change as docs/concepts/consensus.md says. */
     @Test
     void peersOfAnotherConsensusChangeToRaftWithTheirContentThenJoinAndLeave() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, folder, json -> {}).start()) {
@@ -86,7 +86,7 @@ class RaftTest {
                 .contains(peer.id());
     }
 
-    /** As docs/raft.md says. */
+    /** As docs/concepts/consensus.md says. */
     @Test
     @EnabledIfSystemProperty(
             named = "pinion.long",

@@ -47,7 +47,7 @@ import org.pinion.itests.testkit.TestPeer;
 /** The page about the REST API is true: its examples run, its table is the routes, and the named tests exist. */
 class RestApiPageTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    private static final Path PAGE = ROOT.resolve("docs/rest-api.md");
+    private static final Path PAGE = ROOT.resolve("docs/reference/rest-api.md");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```http\n(.*?)→ ([0-9]{3})\n(.*?)```");
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| `(GET|POST|DELETE) ([^`]+)` \\|.*\\| `([A-Za-z]+)\\.([A-Za-z]+)` \\|$");

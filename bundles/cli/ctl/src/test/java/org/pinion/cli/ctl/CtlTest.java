@@ -36,7 +36,7 @@ class CtlTest {
     private static final String CID = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn";
     private static final String A = "12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU";
     private static final String NONE = "0001-01-01T00:00:00Z";
-    /** As docs/ctl.md says. */
+    /** As docs/reference/ctl.md says. */
     private static final int MAX_SORTED_ROWS = 50_000;
 
     private final Bench bench = new Bench();

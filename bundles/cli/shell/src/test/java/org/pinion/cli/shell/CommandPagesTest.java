@@ -56,9 +56,9 @@ class CommandPagesTest {
         }
         List<String> options = new ArrayList<>();
         users.forEach((option, names) -> options.add(row(option, String.join(", ", names) + " | ")));
-        hold("ctl.md", COMMANDS, commands);
-        hold("ctl.md", "| global option | default | what it means |", global);
-        hold("ctl.md", OPTIONS, options);
+        hold("reference/ctl.md", COMMANDS, commands);
+        hold("reference/ctl.md", "| global option | default | what it means |", global);
+        hold("reference/ctl.md", OPTIONS, options);
     }
 
     @Test
@@ -81,8 +81,8 @@ class CommandPagesTest {
                 }
             }
         });
-        hold("shell.md", COMMANDS, commands);
-        hold("shell.md", OPTIONS, options);
+        hold("reference/shell.md", COMMANDS, commands);
+        hold("reference/shell.md", OPTIONS, options);
     }
 
     @Test

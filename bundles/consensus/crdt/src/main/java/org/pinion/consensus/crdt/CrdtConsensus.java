@@ -79,7 +79,7 @@ import org.slf4j.LoggerFactory;
  * The pin set as a Merkle-CRDT, compatible with the reference's: heads on a topic named after the cluster, nodes by block
  * exchange on the cluster host. An operation is on disk, and in this peer's pin set, before it completes.
  *
- * @spec docs/protocols.md "CRDT consensus"
+ * @spec docs/develop/protocols.md "CRDT consensus"
  */
 @Component(
         name = "org.pinion.consensus.crdt",

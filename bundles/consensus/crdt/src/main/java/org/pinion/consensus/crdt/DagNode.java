@@ -28,7 +28,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * @param bytes the encoded node; not to be changed
  * @param parents what it links to
  * @param delta what it changes
- * @spec docs/protocols.md "Node, delta, broadcast"
+ * @spec docs/develop/protocols.md "Node, delta, broadcast"
  */
 @SuppressWarnings("ArrayRecordComponent") // nodes are compared by hash only
 record DagNode(Multihash hash, byte[] bytes, List<Cid> parents, Delta delta) {

@@ -30,7 +30,7 @@ import org.pinion.consensus.crdt.Delta.Element;
  * element = 1 key string, 2 id string, 3 value bytes
  * </pre>
  *
- * @spec docs/protocols.md "Node, delta, broadcast"
+ * @spec docs/develop/protocols.md "Node, delta, broadcast"
  */
 final class DeltaCodec {
     /** Most elements and tombstones that are taken: twice what fits into the largest block with the shortest real keys. */

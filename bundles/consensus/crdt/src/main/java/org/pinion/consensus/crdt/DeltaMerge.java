@@ -33,7 +33,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * The merge of one delta into the set: pure, the same on every peer and in every order of arrival. Tombstones first, then
  * elements; higher priority wins, then the greater value bytes; a put that a remove had not seen survives it.
  *
- * @spec docs/protocols.md "Merging"
+ * @spec docs/develop/protocols.md "Merging"
  */
 final class DeltaMerge {
     private final Delta delta;

@@ -34,7 +34,7 @@ import org.pinion.ipld.multiformats.Multihash;
  *
  * Very old peers send the bytes of one CID and nothing else.
  *
- * @spec docs/protocols.md "Node, delta, broadcast"
+ * @spec docs/develop/protocols.md "Node, delta, broadcast"
  */
 final class HeadsMessage {
     /** Most heads that are put into one message; others may put in as many as gossip carries. */

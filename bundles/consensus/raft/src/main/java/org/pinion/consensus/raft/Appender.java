@@ -26,7 +26,7 @@ import org.apache.ratis.util.LifeCycle;
 
 /**
  * Ratis's log appender for one follower, with early heartbeats that carry a new commit index and with the three fixes that
- * docs/patched-libraries.md lists. Ratis builds every request, and none is changed or held back here.
+ * docs/develop/patched-libraries.md lists. Ratis builds every request, and none is changed or held back here.
  */
 final class Appender extends OpenLogAppender {
     private final Wakeup wakeup = new Wakeup();
