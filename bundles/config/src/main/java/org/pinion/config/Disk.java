@@ -27,7 +27,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.pinion.spi.datastore.DurableFiles;
 
-/** Writes a peer's files so that they are whole or not there. */
+/** Writes a peer's files atomically and durably, with permissions for their owner only. */
 final class Disk {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_FOLDER =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -41,7 +41,7 @@ final class Disk {
         DurableFiles.createDirectories(folder, OWNER_FOLDER);
     }
 
-    /** Replaces a file that only its owner may read. */
+    /** Atomically replaces a file with one that only its owner can read. */
     static void writeSecret(Path file, String text) throws IOException {
         Path draft = file.resolveSibling("." + file.getFileName() + ".new");
         Files.deleteIfExists(draft);
@@ -56,7 +56,7 @@ final class Disk {
         DurableFiles.rename(draft, file);
     }
 
-    /** Keeps a file as {@code NAME.old.0}; older ones move up, the oldest goes. Returns the copy. */
+    /** Copies a file to {@code NAME.old.0} and returns the copy. Older copies are rotated and the oldest is deleted. */
     static Path keep(Path file) throws IOException {
         for (int i = KEPT - 1; i > 0; i--) {
             Path younger = old(file, i - 1);
@@ -66,7 +66,7 @@ final class Disk {
         }
         Path copy =
                 Files.copy(file, old(file, 0), StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
-        // the original, which may hold the only copy of a key, is replaced next
+        // Fsync the copy: the original, which may hold the only copy of a key, is replaced next.
         DurableFiles.sync(copy);
         DurableFiles.syncParent(copy);
         return copy;

@@ -24,12 +24,12 @@ import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.config.FollowerShare;
 
 /**
- * What a follower makes of the configuration that others made for it: what they say of the cluster counts, what they say of
- * this machine does not. It writes nothing, and its API is a socket in its folder.
+ * Derives a follower's configuration from the template that the cluster's operator published. The template's
+ * cluster-wide settings apply, but its machine-specific ones do not. A follower never writes to the pin set, and its
+ * API is a unix socket in its folder.
  */
 final class Follower {
-    /** What its owner says of this machine, in the form of service.json; wins over the template. */
-    static final String LOCAL = "local.json";
+    
 
     private static final String KEPT = "template.json";
     private static final String SOCKET = "api-socket";
@@ -40,13 +40,13 @@ final class Follower {
     private Follower() {}
 
     /**
-     * What service.json says or names. While its source is away, what that said the last time counts.
+     * Reads service.json or its source. If the source is unreachable, the cached copy is used.
      *
-     * @param fetched whether what it said the last time is of this start: then it is not asked again
-     * @param notes gets a line when the source is away
+     * @param fetched whether the cached copy was fetched during this start, in which case it is not fetched again
+     * @param notes receives a line if the source is unreachable
      */
     static ServiceFile.Raw template(Path folder, boolean fetched, List<String> notes) throws IOException {
-        Path kept = Selection.own(folder).resolve(KEPT);
+        Path kept = PeerPaths.own(folder).resolve(KEPT);
         if (fetched && Files.exists(kept)) {
             Object source = ServiceFile.parse(folder.resolve(ServiceFile.FILE)).get("source");
             if (source != null) {
@@ -58,7 +58,7 @@ final class Follower {
             String text = Json.pretty(raw.json(), 2);
             if (raw.isFetched(folder)
                     && !(Files.exists(kept) && Files.readString(kept).equals(text))) {
-                Disk.makeFolder(Selection.own(folder));
+                Disk.makeFolder(PeerPaths.own(folder));
                 Disk.writeSecret(kept, text);
             }
             return raw;
@@ -66,20 +66,21 @@ final class Follower {
             if (!Files.exists(kept)) {
                 throw e;
             }
-            notes.add(e.getMessage() + "; going on with what it said before, which is in " + kept);
+            notes.add(e.getMessage() + "; using the cached copy in " + kept);
             return new ServiceFile.Raw(ServiceFile.parse(kept), kept.toString());
         }
     }
 
     /**
-     * Applies {@value #LOCAL}: keys of {@code cluster} one by one, components of another type all together. Then the rules.
+     * Applies local.json and then the restrictions for followers. Keys of {@code cluster} are overridden one by one;
+     * any other type is replaced as a whole.
      *
-     * @throws IllegalArgumentException if there is no CRDT to follow, or the local file cannot be read
+     * @throws IllegalArgumentException if the template does not use CRDT consensus, or local.json cannot be read
      */
     static ServiceFile.Raw rules(ServiceFile.Raw template, Path folder, Map<String, String> environment)
             throws IOException {
         Document document = Document.copyOf(template.json());
-        Path local = folder.resolve(LOCAL);
+        Path local = folder.resolve(PeerPaths.FOLLOWER_OVERRIDES);
         if (Files.exists(local)) {
             ServiceFile.parse(local).forEach((type, value) -> {
                 if (type.equals("cluster") && value instanceof Map<?, ?> keys) {
@@ -113,8 +114,9 @@ final class Follower {
     }
 
     /**
-     * The storage_max that a share needs; empty if the share is no size, or the default is enough. It is a quarter more than
-     * the share, because a pin's size is known only after it was fetched, and released blocks stay until a garbage collection.
+     * Returns the storage_max that a share needs, or empty if the share is not a size or the default is enough. The
+     * limit is 25% above the share, because a pin's size is known only after it was fetched, and released blocks stay
+     * until garbage collection.
      */
     static Optional<String> storageMax(String share) {
         if (!ByteSize.isOne(share) || !FollowerShare.parse(share).isInBytes()) {
@@ -126,16 +128,11 @@ final class Follower {
         return ByteSize.parse(needed) > usual ? Optional.of(needed) : Optional.empty();
     }
 
-    /** What no variable of the environment changes. */
-    static void force(Loaded loaded) {
-        loaded.values("cluster").set("follower_mode", true);
-        loaded.values("observations.metrics").set("enable_stats", false);
-        loaded.values("observations.tracing").set("enable_tracing", false);
-    }
+    
 
-    /** Why the running configuration cannot be saved. */
+    /** Returns the message that explains why a follower's running configuration cannot be saved. */
     static String unsaved(Path folder, @Nullable String origin) {
-        return "a follower's configuration is that of " + origin + "; what is to differ on this machine stands in "
-                + folder.resolve(LOCAL);
+        return "a follower's configuration comes from " + origin + "; put the overrides for this machine in "
+                + folder.resolve(PeerPaths.FOLLOWER_OVERRIDES);
     }
 }

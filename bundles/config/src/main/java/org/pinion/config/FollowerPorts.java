@@ -116,15 +116,15 @@ final class FollowerPorts {
                 if (!used.equals(configured)) {
                     notices.add("NOTICE: " + label + " listens on " + String.join(", ", used)
                             + " because another program or follower had a port of " + String.join(", ", configured)
-                            + "; set " + label + "." + listener.getValue() + " in " + folder.resolve(Follower.LOCAL)
+                            + "; set " + label + "." + listener.getValue() + " in " + folder.resolve(PeerPaths.FOLLOWER_OVERRIDES)
                             + " to choose the port.");
                 }
                 record.put(label, new LinkedHashMap<>(Map.of(CONFIGURED, configured, USED, used)));
             }
         }
         if (!record.equals(before)) {
-            Disk.makeFolder(Selection.own(folder));
-            Disk.writeSecret(Selection.own(folder).resolve(FILE), Json.pretty(record, 2));
+            Disk.makeFolder(PeerPaths.own(folder));
+            Disk.writeSecret(PeerPaths.own(folder).resolve(FILE), Json.pretty(record, 2));
         }
         return notices;
     }
@@ -135,7 +135,7 @@ final class FollowerPorts {
             try {
                 replaced.add(free.replace(address));
             } catch (IOException noSuchInterface) {
-                replaced.add(address); // a host passes over an address that it cannot bind
+                replaced.add(address); // A libp2p host skips an address that it cannot bind.
             }
         }
         return replaced;
@@ -155,16 +155,16 @@ final class FollowerPorts {
         }
     }
 
-    /** The addresses that {@code init} writes to local.json are defaults, and no choice of the volunteer. */
+    /** The addresses that {@code init} writes to local.json count as defaults, not as the volunteer's choice. */
     private boolean isMovable(String label, String path, List<String> configured) throws IOException {
         Section section = Schema.get(label);
         if (environment.containsKey(section.key(path).orElseThrow().variable(section.variablePrefix()))) {
             return false;
         }
-        Path file = folder.resolve(Follower.LOCAL);
+        Path file = folder.resolve(PeerPaths.FOLLOWER_OVERRIDES);
         Map<?, ?> local =
                 Files.exists(file) ? Document.copyOf(ServiceFile.parse(file)).section(label) : null;
-        return local == null || !local.containsKey(path) || configured.equals(NewFiles.LISTEN);
+        return local == null || !local.containsKey(path) || configured.equals(ListenAddresses.EMBEDDED_NODE);
     }
 
     private Set<String> portsOfOtherFollowers(Path root) throws IOException {
@@ -214,7 +214,7 @@ final class FollowerPorts {
 
     /** A missing or damaged record counts as empty: the ports are then chosen again. */
     private static Map<String, ?> read(Path folder) {
-        Path file = Selection.own(folder).resolve(FILE);
+        Path file = PeerPaths.own(folder).resolve(FILE);
         try {
             return Files.isRegularFile(file) ? ServiceFile.parse(file) : Map.of();
         } catch (IOException | IllegalArgumentException damaged) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.FollowerFiles;
 
-/** The files of a follower, for programs without a framework. */
+/** Creates a follower's files for the command-line programs, which run without an OSGi framework. */
 public final class FollowerSetup implements FollowerFiles {
     /** For {@code ServiceLoader}. */
     public FollowerSetup() {}
@@ -38,7 +38,7 @@ public final class FollowerSetup implements FollowerFiles {
         try {
             raw = Follower.rules(Follower.template(root, true, new ArrayList<>()), root, environment);
         } catch (IllegalArgumentException faulty) {
-            return List.of(); // the check of the configuration that follows reports it
+            return List.of(); // The configuration check that follows reports the error.
         }
         return new FollowerPorts(root, environment, Document.copyOf(raw.json())).reserve();
     }

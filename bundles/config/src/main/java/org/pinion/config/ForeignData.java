@@ -22,8 +22,9 @@ import org.pinion.spi.config.ConfigFiles.Store;
 import org.pinion.spi.config.TextFile;
 
 /**
- * Looks for data of the reference in a folder where we have none. It is never opened. A peer that joins others gets the pin
- * set from them; one that is alone would start empty without a word, so it is refused.
+ * Detects a datastore of the Go implementation in a peer folder that has no Pinion datastore yet. That datastore is
+ * never opened. A peer that knows other peers fetches the pin set from them. A peer that knows none would silently
+ * start empty, so its start is refused.
  */
 final class ForeignData {
     private ForeignData() {}
@@ -45,7 +46,7 @@ final class ForeignData {
                             + " \"ipfs-cluster-service state import\", or join its cluster with --bootstrap");
         } else {
             notes.add(
-                    "NOTICE: " + theirs + " holds the pins of a Go peer and stays as it is: this peer starts empty and"
+                    "NOTICE: " + theirs + " holds the pins of a Go peer and is left untouched: this peer starts empty and"
                             + " fetches the pins from the cluster.");
         }
     }

@@ -27,14 +27,14 @@ import java.util.Map;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
- * Finds free ports. All TCP ports of one run are different, because they stay bound until the end of it; a UDP port that was
- * the same as a TCP port before is so again, if it is free.
+ * Finds free ports. The TCP ports are distinct, because each stays bound until the finder is closed. If a UDP port had
+ * the same number as a TCP port, so does its replacement, provided that port is free.
  */
 final class FreePorts implements AutoCloseable {
     private final List<Closeable> bound = new ArrayList<>();
     private final Map<String, Integer> ofTcp = new HashMap<>();
 
-    /** The address with a free port of its IP in place of its TCP or UDP port; others stay as they are. */
+    /** Replaces the TCP or UDP port of an IP address with a free one. Other addresses are returned unchanged. */
     String replace(String address) throws IOException {
         StringBuilder out = new StringBuilder();
         String ip = "";

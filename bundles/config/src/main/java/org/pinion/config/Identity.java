@@ -26,9 +26,9 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.config.TextFile;
 
 /**
- * A peer's id and key, and the file that holds them. Never shows the key.
+ * A peer's ID and private key, as stored in identity.json. The key never appears in messages.
  *
- * @param id the peer
+ * @param id the peer ID
  * @param key its private key
  */
 record Identity(PeerId id, PrivateKey key) {
@@ -41,15 +41,15 @@ record Identity(PeerId id, PrivateKey key) {
     }
 
     /**
-     * The identity of a folder.
+     * Loads the identity from a peer's folder.
      *
      * @param service service.json, which held the identity in old versions
-     * @throws IllegalArgumentException with the reference's text if there is none or it is wrong
+     * @throws IllegalArgumentException with the reference's message if the identity is missing or invalid
      */
     static Identity load(Path folder, Map<String, String> environment, Map<String, ?> service) throws IOException {
         Path file = folder.resolve(FILE);
         Identity identity;
-        if (!Files.notExists(file)) { // a folder that cannot be looked into may have one
+        if (!Files.notExists(file)) { // Not Files.exists: an unreadable folder may still contain the file.
             try {
                 Map<String, @Nullable Object> json = Json.parseObject(TextFile.read(file));
                 identity = of(text(json, "id"), text(json, "private_key"));
@@ -62,7 +62,7 @@ record Identity(PeerId id, PrivateKey key) {
         return identity.withEnvironment(environment);
     }
 
-    /** Whether identity.json has to be made from an old service.json. */
+    /** Returns true if the folder has no identity.json. */
     static boolean isMissing(Path folder) {
         return !Files.exists(folder.resolve(FILE));
     }
@@ -82,7 +82,7 @@ record Identity(PeerId id, PrivateKey key) {
         }
     }
 
-    /** This identity, or the one of {@code CLUSTER_ID} and {@code CLUSTER_PRIVATEKEY}. */
+    /** Applies the overrides {@code CLUSTER_ID} and {@code CLUSTER_PRIVATEKEY}, if they are set. */
     Identity withEnvironment(Map<String, String> environment) {
         String wantedId = environment.get("CLUSTER_ID");
         String wantedKey = environment.get("CLUSTER_PRIVATEKEY");
@@ -106,7 +106,7 @@ record Identity(PeerId id, PrivateKey key) {
         if (value instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException(name + " is " + Kind.typeOf(value) + ", must be a text");
+        throw new IllegalArgumentException(name + " is " + Json.typeOf(value) + ", must be a text");
     }
 
     private static Identity of(String id, String key) {
@@ -137,7 +137,7 @@ record Identity(PeerId id, PrivateKey key) {
         return new Identity(peer, secret);
     }
 
-    /** The file's text. */
+    /** Returns the content of identity.json. */
     String toFile() {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("id", id.toString());

@@ -129,6 +129,23 @@ final class Json {
         return out.toString();
     }
 
+    /** Names the JSON type of a value, for error messages. */
+    static String typeOf(@Nullable Object json) {
+        if (json == null) {
+            return "null";
+        }
+        if (json instanceof Map) {
+            return "an object";
+        }
+        if (json instanceof List) {
+            return "a list";
+        }
+        if (json instanceof String) {
+            return "a text";
+        }
+        return json instanceof Boolean ? "true or false" : "a number";
+    }
+
     /** The value in one line. */
     static String compact(@Nullable Object value) {
         StringBuilder out = new StringBuilder();

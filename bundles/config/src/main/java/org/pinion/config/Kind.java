@@ -166,26 +166,11 @@ enum Kind {
 
     private <T> T need(@Nullable Object json, Class<T> type) {
         if (!type.isInstance(json)) {
-            throw new IllegalArgumentException("is " + typeOf(json) + ", must be " + words);
+            throw new IllegalArgumentException("is " + Json.typeOf(json) + ", must be " + words);
         }
         return type.cast(json);
     }
 
-    static String typeOf(@Nullable Object json) {
-        if (json == null) {
-            return "null";
-        }
-        if (json instanceof Map) {
-            return "an object";
-        }
-        if (json instanceof List) {
-            return "a list";
-        }
-        if (json instanceof String) {
-            return "a text";
-        }
-        return json instanceof Boolean ? "true or false" : "a number";
-    }
 
     private Object unsigned(Object json) {
         if (json instanceof BigInteger big && big.signum() > 0 && big.bitLength() <= 64) {

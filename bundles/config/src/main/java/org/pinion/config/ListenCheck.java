@@ -35,8 +35,8 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.ConfigFiles.Listener;
 
 /**
- * Tells which listen addresses cannot be opened, without getting in the way of others that start at the same moment: a
- * socket that is bound and does not listen keeps nobody off.
+ * Finds listen addresses that cannot be bound. The probe binds a socket without listening on it, so it does not block
+ * other processes that start at the same time.
  */
 final class ListenCheck {
     private static final Map<String, String> DOING = Map.of(
@@ -47,7 +47,7 @@ final class ListenCheck {
             "api.kuborpc", "creating Kubo RPC API component",
             "api.gateway", "creating gateway component",
             "ipfs_connector.embedded", "creating IPFS Connector component");
-    /** Hosts need one address that can be opened, as in the reference; APIs need all. */
+    /** A libp2p host needs one address that can be bound, as in the reference. An API needs all of its addresses. */
     private static final Set<String> HOSTS = Set.of("cluster", "ipfs_connector.embedded");
 
     private static final String IN_USE = "bind: address already in use";
@@ -60,7 +60,7 @@ final class ListenCheck {
             return ip instanceof Inet6Address && ip.isAnyLocalAddress();
         }
 
-        /** Java's IPv6 wildcard takes IPv4 too; in one section, one socket serves both. */
+        /** Java's IPv6 wildcard also binds IPv4. Within one section, a single socket serves both. */
         private boolean clashesWith(Wanted other) {
             if (port != other.port) {
                 return false;
@@ -79,9 +79,9 @@ final class ListenCheck {
     }
 
     /**
-     * Why an address cannot be opened.
+     * The reason why an address cannot be bound.
      *
-     * @param always whether it counts although the section has other addresses
+     * @param always whether this is an error even if the section has other usable addresses
      */
     private record Obstacle(Listener listener, String reason, boolean always) {
         private String section() {
@@ -92,15 +92,15 @@ final class ListenCheck {
             String where =
                     tcp(listener).map(Wanted::text).orElse(listener.address().toString());
             return DOING.getOrDefault(section(), "creating " + section()) + ": listen " + where + ": " + reason
-                    + " in section " + section() + " of service.json, or of a follower's " + Follower.LOCAL;
+                    + " in section " + section() + " of service.json, or of a follower's " + PeerPaths.FOLLOWER_OVERRIDES;
         }
     }
 
     /**
-     * One line for each address that cannot be opened.
+     * Returns one message for each address that cannot be bound.
      *
-     * @param wanted where a peer is to listen
-     * @param own where this peer listens already: those go on, or give way
+     * @param wanted the addresses that the peer will listen on
+     * @param own the addresses that this peer already listens on, which it keeps or releases itself
      */
     static List<String> find(List<Listener> wanted, List<Listener> own) {
         List<Obstacle> found = new ArrayList<>();
@@ -142,7 +142,7 @@ final class ListenCheck {
         }
         boolean used = reason.equals(IN_USE);
         return Optional.of(new Obstacle(
-                listener, reason + (used ? "; end the other program or" : ";") + " change the address", used));
+                listener, reason + (used ? "; stop the other program or" : ";") + " change the address", used));
     }
 
     private static Optional<Wanted> tcp(Listener listener) {
@@ -158,7 +158,7 @@ final class ListenCheck {
         }
     }
 
-    /** The reason why a port cannot be had; empty if it can. */
+    /** Returns the reason why a port cannot be bound, or an empty string if it can. */
     private static String tryTcp(Wanted wanted) {
         StandardProtocolFamily family =
                 wanted.ip() instanceof Inet6Address ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
@@ -174,7 +174,7 @@ final class ListenCheck {
         }
     }
 
-    /** The same for a unix socket; a file that nobody listens on any more is no obstacle. */
+    /** Probes a unix socket like {@link #tryTcp}. A stale socket file is not an obstacle. */
     private static String tryUnix(Multiaddr address) {
         Optional<Path> path = address.value("unix").map(Path::of);
         if (path.isEmpty()) {
@@ -196,6 +196,6 @@ final class ListenCheck {
             return "bind: permission denied in " + folder;
         }
         boolean other = Files.isRegularFile(path.get()) || Files.isDirectory(path.get());
-        return other ? "bind: there is a file or folder of that name, which is no socket" : "";
+        return other ? "bind: there is a file or folder of that name, which is not a socket" : "";
     }
 }

@@ -34,7 +34,7 @@ public final class ListenerProblems implements ProblemSource {
     private final LiveConfig config;
     private final LastingProblem problem;
 
-    /** Follows the configuration that this bundle runs. */
+    /** Creates a source that reports on the given running configuration. */
     @Activate
     public ListenerProblems(@Reference LiveConfig config, @Reference Executors executors) {
         this.config = config;

@@ -114,7 +114,7 @@ final class Loaded {
                     readType(type, map);
                 } else if (value != null) {
                     faulty.add(type);
-                    faults.add(origin + ": " + type + " is " + Kind.typeOf(value) + ", must be an object");
+                    faults.add(origin + ": " + type + " is " + Json.typeOf(value) + ", must be an object");
                 }
             } else if (!type.equals("source")) {
                 notes.add(origin + ": unknown key " + type + " has no effect");
@@ -145,7 +145,7 @@ final class Loaded {
             }
             if (!(value instanceof Map<?, ?> component)) {
                 faulty.add(type);
-                faults.add(origin + ": " + label + " is " + Kind.typeOf(value) + ", must be an object");
+                faults.add(origin + ": " + label + " is " + Json.typeOf(value) + ", must be an object");
                 return;
             }
             Schema.find(type, name).ifPresentOrElse(section -> read(section, component), () -> {

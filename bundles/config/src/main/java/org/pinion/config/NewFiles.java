@@ -46,8 +46,6 @@ final class NewFiles {
             "ipfs_connector.embedded", "listen_multiaddresses");
 
     private static final String EMBEDDED = "ipfs_connector.embedded";
-    /** TCP and QUIC on the port of Kubo. Files without the key go on with TCP alone, as they always did. */
-    static final List<String> LISTEN = List.of("/ip4/0.0.0.0/tcp/4001", "/ip4/0.0.0.0/udp/4001/quic-v1");
     /** The bootstrap peers and the delegated router that Kubo uses beside its DHT. */
     private static final Map<String, List<String>> KUBO_DEFAULTS = Map.of(
             "routing_bootstrap",
@@ -120,10 +118,10 @@ final class NewFiles {
             }
             notes.add("The embedded IPFS node stores at most "
                     + Follower.storageMax(share).orElse(node.text("storage_max")) + "; set " + EMBEDDED
-                    + ".storage_max in " + folder.resolve(Follower.LOCAL) + " to change that.");
+                    + ".storage_max in " + folder.resolve(PeerPaths.FOLLOWER_OVERRIDES) + " to change that.");
         }
         if (!local.json().isEmpty()) {
-            Disk.writeSecret(folder.resolve(Follower.LOCAL), Json.pretty(local.json(), 2) + "\n");
+            Disk.writeSecret(folder.resolve(PeerPaths.FOLLOWER_OVERRIDES), Json.pretty(local.json(), 2) + "\n");
         }
         return notes;
     }
@@ -181,7 +179,7 @@ final class NewFiles {
                 .flatMap(labels -> labels)
                 .forEach(label -> sections.put(label, Schema.get(label).defaults()));
         if (embedded) {
-            get(EMBEDDED).set("listen_multiaddresses", LISTEN);
+            get(EMBEDDED).set("listen_multiaddresses", ListenAddresses.EMBEDDED_NODE);
             get(EMBEDDED).set("routing", "auto");
         }
         byte[] secret = new byte[SecretText.BYTES];

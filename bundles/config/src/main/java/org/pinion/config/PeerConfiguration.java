@@ -91,7 +91,7 @@ public final class PeerConfiguration {
         Publisher publisher = new Publisher(admin, secrets, events);
         RunningConfig.Ends ends = new RunningConfig.Ends(publisher, this::offer, new FrameworkPresence(context));
         RunningConfig started = new RunningConfig(first, flags.afterStart(), environment, ends, events);
-        Folder root = new Folder(loaded.folder(), Selection.own(loaded.folder()));
+        Folder root = new Folder(loaded.folder(), PeerPaths.own(loaded.folder()));
         registrations.add(context.registerService(PeerFolder.class, root, null));
         registrations.add(context.registerService(Secrets.class, secrets, null));
         started.start();

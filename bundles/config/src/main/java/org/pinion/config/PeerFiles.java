@@ -24,7 +24,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ConfigFiles;
 
-/** The peer's files for programs without a framework. */
+/** Reads and creates a peer's files for the command-line programs, which run without an OSGi framework. */
 public final class PeerFiles implements ConfigFiles {
     /** For {@code ServiceLoader}. */
     public PeerFiles() {}

@@ -20,7 +20,10 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.config.Secrets;
 
-/** Keys and credentials of this peer; those of sections change live. Never shows them. */
+/**
+ * Holds this peer's keys and credentials and keeps them out of messages. The secrets of sections can change at run
+ * time.
+ */
 final class PeerSecrets implements Secrets {
     private final Identity identity;
     private final byte[] clusterSecret;
@@ -31,7 +34,7 @@ final class PeerSecrets implements Secrets {
         this.clusterSecret = clusterSecret.clone();
     }
 
-    /** Takes a section's secrets; true if they differ from what was there. */
+    /** Stores a section's secrets and returns true if they changed. */
     boolean accept(ActiveSection section) {
         Map<String, String> fresh = section.label().equals("cluster") ? Map.of() : Map.copyOf(section.secrets());
         Map<String, String> old = byPid.put(section.pid(), fresh);

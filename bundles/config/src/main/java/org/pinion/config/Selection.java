@@ -29,7 +29,7 @@ import org.pinion.spi.config.ConfigFiles.Store;
 
 /** Which components run, and with which values: exactly one of a single-valued type. */
 final class Selection {
-    private static final String OWN_FOLDER = "pinion";
+    
     /** What {@code --alloc} named in the 0.11 era, and the metric that stands for it. */
     private static final Map<String, String> STRATEGIES =
             Map.of("disk-freespace", "freespace", "disk-reposize", "reposize", "numpin", "numpin");
@@ -69,10 +69,7 @@ final class Selection {
         return selection;
     }
 
-    /** Our own folder in a peer's folder. */
-    static Path own(Path folder) {
-        return folder.resolve(OWN_FOLDER);
-    }
+    
 
     /** The sections that run, by PID. */
     Map<String, ActiveSection> active() {
@@ -130,7 +127,10 @@ final class Selection {
             loaded.values("observations.tracing").set("enable_tracing", true);
         }
         if (flags.follow()) {
-            Follower.force(loaded);
+            // No environment variable can override these for a follower.
+loaded.values("cluster").set("follower_mode", true);
+loaded.values("observations.metrics").set("enable_stats", false);
+loaded.values("observations.tracing").set("enable_tracing", false);
         }
         String metric = STRATEGIES.getOrDefault(flags.alloc(), flags.alloc());
         List<String> allocateBy = loaded.values("allocator.balanced").texts("allocate_by");
@@ -219,7 +219,7 @@ final class Selection {
      */
     private Path folder(String name, String folder) {
         if (folder.isEmpty() || folder.equals(name)) {
-            return own(loaded.folder()).resolve("data");
+            return PeerPaths.own(loaded.folder()).resolve("data");
         }
         Path chosen = loaded.folder().resolve(folder).normalize();
         return DatastoreSections.REFERENCE.contains(name)
@@ -326,7 +326,7 @@ final class Selection {
         boolean isHost = label.equals("cluster") || label.equals("ipfs_connector.embedded");
         for (String text : addresses) {
             Multiaddr address = Multiaddr.parse(text);
-            if (isHost && !UnsupportedListenAddresses.isBound(address)) {
+            if (isHost && !ListenAddresses.isBound(address)) {
                 continue;
             }
             if (address.has("tcp") || address.has("unix")) {

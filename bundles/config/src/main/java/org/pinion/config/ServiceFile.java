@@ -104,6 +104,6 @@ final class ServiceFile {
         if (source instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException(origin + ": source is " + Kind.typeOf(source) + ", must be a text");
+        throw new IllegalArgumentException(origin + ": source is " + Json.typeOf(source) + ", must be a text");
     }
 }

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.pinion.spi.config.ConfigFiles.Store;
 
-/** Tells before the start that a datastore cannot be where it is to be. Opens nothing and makes nothing. */
+/** Checks before the start that the datastore's folder is writable or can be created. It opens and creates nothing. */
 final class StoreFolder {
     private StoreFolder() {}
 
@@ -33,7 +33,7 @@ final class StoreFolder {
         }
         String where = "datastore." + store.section() + " is kept in " + place + ", but " + there;
         if (!Files.isDirectory(there)) {
-            faults.add(where + " is no folder");
+            faults.add(where + " is not a folder");
         } else if (!Files.isWritable(there)) {
             faults.add(where + " cannot be written: permission denied");
         }

@@ -180,7 +180,7 @@ final class TemplateBuilder {
     }
 
     private static Scope scope(Multiaddr address) {
-        if (UnauthenticatedListeners.isLoopback(address)) {
+        if (ListenAddresses.isLoopback(address)) {
             return Scope.LOOPBACK;
         }
         Optional<String> literal = address.value("ip4").or(() -> address.value("ip6"));

@@ -105,21 +105,11 @@ final class UnauthenticatedListeners {
         return addresses
                 .filter(text -> {
                     Multiaddr address = Multiaddr.parse(text);
-                    return !address.has("unix") && (besideProtected || !isLoopback(address));
+                    return !address.has("unix") && (besideProtected || !ListenAddresses.isLoopback(address));
                 })
                 .toList();
     }
 
-    static boolean isLoopback(Multiaddr address) {
-        return address.value("ip4").filter(ip -> ip.startsWith("127.")).isPresent()
-                || address.value("ip6")
-                        .filter(ip -> ip.equals("::1") || ip.startsWith("::ffff:127."))
-                        .isPresent()
-                || Stream.of("dns", "dns4", "dns6")
-                        .anyMatch(protocol -> address.value(protocol)
-                                .filter("localhost"::equalsIgnoreCase)
-                                .isPresent());
-    }
 
     private static String remedy(ActiveSection section, boolean besideProtected) {
         String move = besideProtected

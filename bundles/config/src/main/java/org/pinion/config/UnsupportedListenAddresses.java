@@ -23,7 +23,6 @@ import org.pinion.ipld.multiformats.Multiaddr;
 /** Finds the listen addresses that a libp2p host skips, so that {@code config check} can report them. Pure. */
 final class UnsupportedListenAddresses {
     private static final String CLUSTER = "cluster";
-    private static final String QUIC = "udp/quic-v1";
 
     /** The key with the addresses of a host, by section. */
     private static final Map<String, String> KEYS = Map.of(
@@ -36,8 +35,6 @@ final class UnsupportedListenAddresses {
             "api.pinsvcapi",
             "libp2p_listen_multiaddress");
 
-    /** What a host binds above an IP address; {@code Listeners} in libp2p/host decides the same at the start. */
-    private static final Set<String> TRANSPORTS = Set.of("tcp", "tcp/ws", QUIC);
 
     private static final String SUPPORTED = "use /ip4 or /ip6 with /tcp/PORT, /tcp/PORT/ws or /udp/PORT/quic-v1";
 
@@ -49,11 +46,11 @@ final class UnsupportedListenAddresses {
         List<String> warnings = new ArrayList<>();
         for (String section : hosts(selection)) {
             for (Multiaddr address : addresses(loaded, section)) {
-                String transport = transport(address);
+                String transport = ListenAddresses.transport(address);
                 String start = section + "." + KEYS.get(section) + ": " + address;
-                if (section.equals(CLUSTER) && transport.equals(QUIC) && isPrivate) {
+                if (section.equals(CLUSTER) && transport.equals(ListenAddresses.QUIC) && isPrivate) {
                     warnings.add(start + " is ignored, because QUIC does not work with cluster.secret");
-                } else if (!isSupported(address) && !isWrittenByInit(section, transport)) {
+                } else if (!ListenAddresses.isSupported(address) && !isWrittenByInit(section, transport)) {
                     warnings.add(start + " is not supported and is ignored; " + SUPPORTED);
                 }
             }
@@ -66,7 +63,7 @@ final class UnsupportedListenAddresses {
         List<String> faults = new ArrayList<>();
         for (String section : hosts(selection)) {
             List<Multiaddr> addresses = addresses(loaded, section);
-            if (!addresses.isEmpty() && addresses.stream().noneMatch(UnsupportedListenAddresses::isSupported)) {
+            if (!addresses.isEmpty() && addresses.stream().noneMatch(ListenAddresses::isSupported)) {
                 faults.add(loaded.origin() + ": " + section + "." + KEYS.get(section) + ": none of " + addresses
                         + " is supported; " + SUPPORTED);
             }
@@ -74,15 +71,7 @@ final class UnsupportedListenAddresses {
         return faults;
     }
 
-    /** True if a host opens a socket for this address. */
-    static boolean isBound(Multiaddr address) {
-        return TRANSPORTS.contains(transport(address));
-    }
 
-    /** An address that ends in {@code /p2p/ID/p2p-circuit} asks for a reservation at that relay. */
-    private static boolean isSupported(Multiaddr address) {
-        return isBound(address) || ("/" + protocols(address)).endsWith("/p2p/p2p-circuit");
-    }
 
     /** Every file that Pinion or the reference writes has an address of draft QUIC, which neither of them uses. */
     private static boolean isWrittenByInit(String section, String transport) {
@@ -104,15 +93,5 @@ final class UnsupportedListenAddresses {
                 .toList();
     }
 
-    /** The protocols above the IP address, such as {@code tcp/ws}; empty if the address does not begin with one. */
-    private static String transport(Multiaddr address) {
-        String protocols = protocols(address);
-        return protocols.startsWith("ip4/") || protocols.startsWith("ip6/") ? protocols.substring(4) : "";
-    }
 
-    private static String protocols(Multiaddr address) {
-        return address.withoutPeerId().components().stream()
-                .map(part -> part.protocol().text())
-                .collect(Collectors.joining("/"));
-    }
 }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.TextFile;
 import org.pinion.spi.tls.SystemTrust;
 
-/** Fetches the configuration that the {@code source} of a file names, which may take so long and be so large only. */
+/** Fetches the configuration from the URL in the {@code source} key of service.json, with limits on time and size. */
 final class WebSource {
     private static final int CONNECT_MILLIS = 30_000;
     private static final int READ_MILLIS = 60_000;
@@ -47,17 +47,17 @@ final class WebSource {
     private static final int MAX_REDIRECTS = 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    /** What a gateway responds while it is overloaded or cannot find the content yet. */
+    /** The status codes of a gateway that is overloaded or cannot find the content yet. */
     private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
 
-    private final Duration atMost;
+    private final Duration timeout;
 
-    /** @param atMost how long it may take until all of it is here */
-    WebSource(Duration atMost) {
-        this.atMost = atMost;
+    /** @param timeout the timeout for the whole download */
+    WebSource(Duration timeout) {
+        this.timeout = timeout;
     }
 
-    /** Nothing was heard from the source; it may be there again later. */
+    /** The source is unreachable or temporarily unavailable; a later attempt may succeed. */
     static final class SourceAwayException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -67,29 +67,29 @@ final class WebSource {
     }
 
     /**
-     * The text behind an address.
+     * Downloads the text at a URL.
      *
-     * @throws SourceAwayException if it cannot be had now
-     * @throws IllegalArgumentException if the answer is none that can be used
+     * @throws SourceAwayException if the source is unavailable now
+     * @throws IllegalArgumentException if the response is unusable
      */
     String text(String source) {
-        AtomicBoolean calledOff = new AtomicBoolean();
-        CompletableFuture<String> text = CompletableFuture.supplyAsync(() -> fetch(source, calledOff::get));
+        AtomicBoolean cancelled = new AtomicBoolean();
+        CompletableFuture<String> text = CompletableFuture.supplyAsync(() -> fetch(source, cancelled::get));
         try {
-            return text.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            return text.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new SourceAwayException(source, "no whole answer within " + atMost.toSeconds() + " s", e);
+            throw new SourceAwayException(source, "no complete response within " + timeout.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SourceAwayException(source, "interrupted", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
         } finally {
-            calledOff.set(true);
+            cancelled.set(true);
         }
     }
 
-    private static String fetch(String source, BooleanSupplier calledOff) {
+    private static String fetch(String source, BooleanSupplier cancelled) {
         URI address = URI.create(source);
         try {
             for (int i = 0; i < MAX_REDIRECTS; i++) {
@@ -98,7 +98,7 @@ final class WebSource {
                     int status = http.getResponseCode();
                     String next = http.getHeaderField("Location");
                     if (!REDIRECTS.contains(status) || next == null) {
-                        return body(source, status, bytes(http, status, calledOff));
+                        return body(source, status, bytes(http, status, cancelled));
                     }
                     address = address.resolve(next);
                 } finally {
@@ -118,7 +118,7 @@ final class WebSource {
         if (http instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(SystemTrust.context(System.getenv()).getSocketFactory());
         }
-        http.setInstanceFollowRedirects(false); // Java's way stops where http leads to https
+        http.setInstanceFollowRedirects(false); // HttpURLConnection does not follow redirects from http to https.
         http.setConnectTimeout(CONNECT_MILLIS);
         http.setReadTimeout(READ_MILLIS);
         return http;
@@ -139,18 +139,18 @@ final class WebSource {
         return url.openConnection(new Proxy(Proxy.Type.HTTP, new InetSocketAddress("localhost", port)));
     }
 
-    private static byte[] bytes(HttpURLConnection http, int status, BooleanSupplier calledOff) throws IOException {
+    private static byte[] bytes(HttpURLConnection http, int status, BooleanSupplier cancelled) throws IOException {
         try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
             ByteArrayOutputStream body = new ByteArrayOutputStream();
             byte[] piece = new byte[PIECE_BYTES];
             int count = in == null ? -1 : in.read(piece);
-            while (count >= 0 && body.size() <= ServiceFile.MAX_BYTES && !calledOff.getAsBoolean()) {
+            while (count >= 0 && body.size() <= ServiceFile.MAX_BYTES && !cancelled.getAsBoolean()) {
                 body.write(piece, 0, count);
                 count = in.read(piece);
             }
             long length = http.getContentLengthLong();
             if (in != null && count < 0 && body.size() < length) {
-                throw new IOException("the answer broke off after " + body.size() + " of " + length + " bytes");
+                throw new IOException("the response ended after " + body.size() + " of " + length + " bytes");
             }
             return body.toByteArray();
         }

@@ -76,7 +76,7 @@ class ListenCheckTest {
 
             assertThat(ListenCheck.find(List.of(taken), List.of()))
                     .containsExactly("creating REST API component: listen tcp4 127.0.0.1:" + other.getLocalPort()
-                            + ": bind: address already in use; end the other program or change the address in section"
+                            + ": bind: address already in use; stop the other program or change the address in section"
                             + " api.restapi of service.json, or of a follower's local.json");
             assertThat(ListenCheck.find(List.of(taken), List.of(taken))).isEmpty();
         }
@@ -102,7 +102,7 @@ class ListenCheckTest {
         assertThat(find("api.restapi /unix" + dir + "/notes"))
                 .singleElement()
                 .asString()
-                .contains("no socket");
+                .contains("not a socket");
         assertThat(find("api.restapi /unix" + dir + "/" + "x".repeat(110)))
                 .singleElement()
                 .asString()

@@ -66,7 +66,7 @@ class NamedFilesTest {
         assertThat(peer.faults()).isEmpty(); // other commands do not open it
         assertThat(peer.read(Map.of(DaemonFlags.DAEMON, "true")).faults())
                 .containsExactly(
-                        "datastore.rocksdb is kept in " + file + "/store/rocksdb, but " + file + " is no folder");
+                        "datastore.rocksdb is kept in " + file + "/store/rocksdb, but " + file + " is not a folder");
     }
 
     @Test

@@ -155,7 +155,7 @@ class ServiceFileTest {
 
         assertThatThrownBy(() -> new WebSource(Duration.ofSeconds(1)).text(url))
                 .isInstanceOf(WebSource.SourceAwayException.class)
-                .hasMessage("could not fetch configuration from source: " + url + ": no whole answer within 1 s");
+                .hasMessage("could not fetch configuration from source: " + url + ": no complete response within 1 s");
     }
 
     @Test
