@@ -18,6 +18,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pinion.config.file.ConfigDocument;
+import org.pinion.config.file.ServiceFile;
+import org.pinion.config.follower.FollowerConfig;
+import org.pinion.config.follower.FollowerPorts;
+import org.pinion.config.init.PeerInitializer;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.FollowerFiles;
 
@@ -28,7 +33,7 @@ public final class FollowerSetup implements FollowerFiles {
 
     @Override
     public List<String> initFollower(Path folder, String url, String share, InitOptions options) throws IOException {
-        return new NewFiles(folder, options).follower(url, share);
+        return new PeerInitializer(folder, options).follower(url, share);
     }
 
     @Override
@@ -36,10 +41,11 @@ public final class FollowerSetup implements FollowerFiles {
         Path root = folder.toAbsolutePath().normalize();
         ServiceFile.Raw raw;
         try {
-            raw = Follower.rules(Follower.template(root, true, new ArrayList<>()), root, environment);
+            raw = FollowerConfig.applyOverrides(
+                    FollowerConfig.template(root, true, new ArrayList<>()), root, environment);
         } catch (IllegalArgumentException faulty) {
             return List.of(); // The configuration check that follows reports the error.
         }
-        return new FollowerPorts(root, environment, Document.copyOf(raw.json())).reserve();
+        return new FollowerPorts(root, environment, ConfigDocument.copyOf(raw.json())).reserve();
     }
 }

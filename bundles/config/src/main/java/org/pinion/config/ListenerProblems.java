@@ -19,14 +19,15 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.config.UnauthenticatedListeners.Finding;
+import org.pinion.config.check.UnauthenticatedListeners.Finding;
+import org.pinion.config.live.RunningConfig;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 
-/** Reports the {@link UnauthenticatedListeners} of the running configuration as a health problem. Any thread. */
+/** Reports the {@link org.pinion.config.check.UnauthenticatedListeners} of the running configuration as a health problem. Any thread. */
 @Component(service = ProblemSource.class)
 public final class ListenerProblems implements ProblemSource {
     private static final String CODE = "unauthenticated-listener";

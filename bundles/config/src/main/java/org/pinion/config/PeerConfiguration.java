@@ -31,6 +31,19 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.config.file.PeerPaths;
+import org.pinion.config.identity.IdentityFile;
+import org.pinion.config.identity.PeerSecrets;
+import org.pinion.config.live.ConfigAdminListener;
+import org.pinion.config.live.ConfigLog;
+import org.pinion.config.live.FrameworkComponentWatch;
+import org.pinion.config.live.RunningConfig;
+import org.pinion.config.live.SectionPublisher;
+import org.pinion.config.load.ConfigRevision;
+import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.schema.ClusterSecretHex;
+import org.pinion.config.view.FollowerTemplateBuilder;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ConfigReset;
@@ -53,7 +66,7 @@ import org.pinion.spi.part.Parts;
         immediate = true)
 public final class PeerConfiguration {
     private final BundleContext context;
-    private final Events events = new Events();
+    private final ConfigLog events = new ConfigLog();
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
     private final Parts parts;
     private @Nullable ClusterConfig offered;
@@ -72,35 +85,35 @@ public final class PeerConfiguration {
         List<String> faults = new ArrayList<>();
         DaemonFlags flags = flags(faults);
         Map<String, String> environment = System.getenv();
-        Loaded loaded = Loaded.of(Path.of(folder), environment, flags);
-        Candidate first = Candidate.first(loaded, flags);
+        LoadedConfig loaded = LoadedConfig.of(Path.of(folder), environment, flags);
+        ConfigRevision first = ConfigRevision.first(loaded, flags);
         faults.addAll(loaded.faults());
         loaded.notes().forEach(events::note);
-        Identity identity = loaded.identity();
+        IdentityFile identity = loaded.identity();
         if (!faults.isEmpty() || identity == null) {
             faults.forEach(events::refused);
             endProcess();
             return;
         }
-        byte[] secret = SecretText.decode(loaded.values("cluster").text("secret"));
+        byte[] secret = ClusterSecretHex.decode(loaded.values("cluster").text("secret"));
         if (secret.length == 0) {
             events.openNetwork();
         }
         PeerSecrets secrets = new PeerSecrets(identity, secret);
         first.selection().store().ifPresent(store -> events.datastore(store.factory(), store.section()));
-        Publisher publisher = new Publisher(admin, secrets, events);
-        RunningConfig.Ends ends = new RunningConfig.Ends(publisher, this::offer, new FrameworkPresence(context));
+        SectionPublisher publisher = new SectionPublisher(admin, secrets, events);
+        RunningConfig.Ends ends = new RunningConfig.Ends(publisher, this::offer, new FrameworkComponentWatch(context));
         RunningConfig started = new RunningConfig(first, flags.afterStart(), environment, ends, events);
         Folder root = new Folder(loaded.folder(), PeerPaths.own(loaded.folder()));
         registrations.add(context.registerService(PeerFolder.class, root, null));
         registrations.add(context.registerService(Secrets.class, secrets, null));
         started.start();
-        registrations.add(
-                context.registerService(SynchronousConfigurationListener.class, new LiveCheck(started), null));
+        registrations.add(context.registerService(
+                SynchronousConfigurationListener.class, new ConfigAdminListener(started), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
         FollowerTemplates templates =
-                () -> parts.of(Peers.class).call(peers -> new TemplateBuilder(started.current()).create(peers));
+                () -> parts.of(Peers.class).call(peers -> new FollowerTemplateBuilder(started.current()).create(peers));
         registrations.add(context.registerService(FollowerTemplates.class, templates, null));
         Hashtable<String, Object> onReload = new Hashtable<>(Map.of("pinion.signal", "USR1"));
         registrations.add(context.registerService(Runnable.class, started::reloadBySignal, onReload));
@@ -120,7 +133,7 @@ public final class PeerConfiguration {
         try {
             return DaemonFlags.of(context::getProperty);
         } catch (IllegalArgumentException e) {
-            faults.add(Loaded.text(e));
+            faults.add(LoadedConfig.text(e));
             return DaemonFlags.NONE;
         }
     }

@@ -19,6 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pinion.config.check.DatastoreFolderCheck;
+import org.pinion.config.check.GoDatastoreCheck;
+import org.pinion.config.check.UnauthenticatedListeners;
+import org.pinion.config.check.UnsupportedListenAddresses;
+import org.pinion.config.file.PrivateFiles;
+import org.pinion.config.file.ServiceFile;
+import org.pinion.config.identity.IdentityFile;
+import org.pinion.config.init.PeerInitializer;
+import org.pinion.config.listeners.BindCheck;
+import org.pinion.config.load.ComponentSelection;
+import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.view.EffectiveSettings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -31,12 +44,12 @@ public final class PeerFiles implements ConfigFiles {
 
     @Override
     public InitResult init(Path folder, InitOptions options) throws IOException {
-        return new NewFiles(folder, options).whole();
+        return new PeerInitializer(folder, options).createAll();
     }
 
     @Override
     public InitResult initFromSource(Path folder, String url, InitOptions options) throws IOException {
-        return new NewFiles(folder, options).source(url);
+        return new PeerInitializer(folder, options).source(url);
     }
 
     @Override
@@ -45,22 +58,22 @@ public final class PeerFiles implements ConfigFiles {
         try {
             daemon = DaemonFlags.of(flags::get);
         } catch (IllegalArgumentException e) {
-            return new Reading(List.of(Loaded.text(e)), List.of(), List.of(), Optional.empty());
+            return new Reading(List.of(LoadedConfig.text(e)), List.of(), List.of(), Optional.empty());
         }
-        Loaded loaded = Loaded.of(folder, environment, daemon);
-        Selection selection = Selection.of(loaded, daemon);
+        LoadedConfig loaded = LoadedConfig.of(folder, environment, daemon);
+        ComponentSelection selection = ComponentSelection.of(loaded, daemon);
         List<String> notes = new ArrayList<>(loaded.notes());
-        Identity identity = loaded.identity();
-        if (identity != null && loaded.faults().isEmpty() && Identity.isMissing(loaded.folder())) {
-            Path file = loaded.folder().resolve(Identity.FILE);
-            Disk.writeSecret(file, identity.toFile());
+        IdentityFile identity = loaded.identity();
+        if (identity != null && loaded.faults().isEmpty() && IdentityFile.isMissing(loaded.folder())) {
+            Path file = loaded.folder().resolve(IdentityFile.FILE);
+            PrivateFiles.writeAtomically(file, identity.toFile());
             notes.add("NOTICE: identity information extracted from " + loaded.origin() + " and saved as " + file + ".");
         }
         Optional<Store> store = selection.store();
         if (flags.containsKey(DaemonFlags.DAEMON) && store.isPresent()) {
-            StoreFolder.look(store.get(), loaded.faults());
+            DatastoreFolderCheck.check(store.get(), loaded.faults());
             if (loaded.has("consensus.crdt")) {
-                ForeignData.look(loaded, store.get(), daemon, notes);
+                GoDatastoreCheck.check(loaded, store.get(), daemon, notes);
             }
         }
         if (loaded.faults().isEmpty() && flags.containsKey(DaemonFlags.DAEMON)) {
@@ -81,13 +94,13 @@ public final class PeerFiles implements ConfigFiles {
         try {
             daemon = DaemonFlags.of(flags::get);
         } catch (IllegalArgumentException e) {
-            throw new ClusterException(ErrorCode.BAD_REQUEST, "loading configurations: " + Loaded.text(e), e);
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "loading configurations: " + LoadedConfig.text(e), e);
         }
-        Loaded loaded = Loaded.of(folder, environment, daemon);
-        Selection selection = Selection.of(loaded, daemon);
+        LoadedConfig loaded = LoadedConfig.of(folder, environment, daemon);
+        ComponentSelection selection = ComponentSelection.of(loaded, daemon);
         if (!loaded.faults().isEmpty()) {
             throw new ClusterException(
-                    loaded.isSourceAway() ? ErrorCode.UNAVAILABLE : ErrorCode.BAD_REQUEST,
+                    loaded.isSourceUnavailable() ? ErrorCode.UNAVAILABLE : ErrorCode.BAD_REQUEST,
                     "loading configurations: " + String.join("\n", loaded.faults()));
         }
         return EffectiveSettings.of(loaded, selection);
@@ -95,14 +108,14 @@ public final class PeerFiles implements ConfigFiles {
 
     @Override
     public List<String> check(Path folder, Map<String, String> environment) throws IOException {
-        Loaded loaded = Loaded.of(folder, environment);
-        Selection.of(loaded, DaemonFlags.NONE);
+        LoadedConfig loaded = LoadedConfig.of(folder, environment);
+        ComponentSelection.of(loaded, DaemonFlags.NONE);
         return List.copyOf(loaded.faults());
     }
 
     @Override
     public List<String> obstacles(List<Listener> wanted, List<Listener> own) {
-        return ListenCheck.find(wanted, own);
+        return BindCheck.find(wanted, own);
     }
 
     @Override
@@ -110,10 +123,10 @@ public final class PeerFiles implements ConfigFiles {
         Path root = folder.toAbsolutePath().normalize();
         try {
             Map<String, ?> service =
-                    Identity.isMissing(root) ? ServiceFile.read(root).json() : Map.of();
-            return Identity.load(root, environment, service).id();
+                    IdentityFile.isMissing(root) ? ServiceFile.read(root).json() : Map.of();
+            return IdentityFile.load(root, environment, service).id();
         } catch (IllegalArgumentException e) {
-            throw new ClusterException(ErrorCode.BAD_REQUEST, "loading configurations: " + Loaded.text(e), e);
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "loading configurations: " + LoadedConfig.text(e), e);
         }
     }
 }

@@ -11,7 +11,10 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** service.json, identity.json, peerstore and environment; their sections become Config Admin configurations. */
+/**
+ * A peer's configuration: service.json, identity.json and the environment. This package holds the entry points, which
+ * are OSGi components in a running peer and {@code ServiceLoader} services in the command-line programs.
+ */
 @NullMarked
 package org.pinion.config;
 

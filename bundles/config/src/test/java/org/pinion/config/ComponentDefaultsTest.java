@@ -23,6 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.Section;
+import org.pinion.config.schema.SettingKey;
+import org.pinion.config.schema.SettingValues;
 
 /**
  * A component whose configuration somebody else makes, without {@code config}, has its defaults from a file in its bundle. The
@@ -79,7 +84,7 @@ class ComponentDefaultsTest {
     }
 
     private static String lines(Section section) {
-        Values values = new Values();
+        SettingValues values = new SettingValues();
         section.keys().forEach(key -> values.set(key.path(), leftOut(key)));
         return ActiveSection.of(section, values).properties().entrySet().stream()
                 .filter(property -> !property.getKey().equals(ActiveSection.SECTION))
@@ -88,9 +93,9 @@ class ComponentDefaultsTest {
     }
 
     /** As in the reference, some keys are 0 or empty in a section that is there without them. */
-    private static Object leftOut(Key key) {
+    private static Object leftOut(SettingKey key) {
         Object zero = key.kind().zero();
-        boolean isZero = key.missing() == Key.Missing.ZERO
+        boolean isZero = key.missing() == SettingKey.Missing.ZERO
                 && (zero == null
                         || key.rules().stream().allMatch(rule -> rule.holds().test(zero)));
         return isZero ? zero : key.fallback();

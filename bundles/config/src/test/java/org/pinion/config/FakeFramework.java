@@ -32,7 +32,7 @@ import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.SynchronousConfigurationListener;
 
 /** As much of a framework and of Config Admin as this bundle touches, in one thread. */
-final class FakeFramework {
+public final class FakeFramework {
     private final Map<String, String> properties = new HashMap<>();
     private final List<Registered> registered = new ArrayList<>();
     private final Map<String, Hashtable<String, Object>> configurations = new TreeMap<>();
@@ -66,7 +66,7 @@ final class FakeFramework {
                 .orElseThrow();
     }
 
-    Map<String, Hashtable<String, Object>> configurations() {
+    public Map<String, Hashtable<String, Object>> configurations() {
         return configurations;
     }
 
@@ -75,13 +75,13 @@ final class FakeFramework {
     }
 
     /** What a shell command does: one value, then the event. */
-    void update(String pid, String key, Object value) {
+    public void update(String pid, String key, Object value) {
         configurations.get(pid).put(key, value);
         changed(pid);
     }
 
     /** What a shell command does: takes a configuration away, then the event. */
-    void delete(String pid) {
+    public void delete(String pid) {
         configurations.remove(pid);
         tell(pid, ConfigurationEvent.CM_DELETED);
     }
@@ -99,7 +99,7 @@ final class FakeFramework {
     }
 
     /** PIDs in the order of their changes. */
-    List<String> changes() {
+    public List<String> changes() {
         return changes;
     }
 
@@ -108,7 +108,7 @@ final class FakeFramework {
         return proxy(ServiceReference.class, (self, method, arguments) -> null);
     }
 
-    BundleContext context() {
+    public BundleContext context() {
         return proxy(BundleContext.class, (self, method, arguments) -> switch (method.getName()) {
             case "getProperty" -> properties.get((String) arguments[0]);
             case "registerService" -> register((Class<?>) arguments[0], arguments[1]);
@@ -135,7 +135,7 @@ final class FakeFramework {
         });
     }
 
-    ConfigurationAdmin admin() {
+    public ConfigurationAdmin admin() {
         return proxy(ConfigurationAdmin.class, (self, method, arguments) -> switch (method.getName()) {
             case "getConfiguration" -> configuration((String) arguments[0]);
             case "listConfigurations" ->

@@ -28,6 +28,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.pinion.config.file.JsonTree;
+import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.Section;
+import org.pinion.config.schema.SettingKey;
+import org.pinion.config.schema.ValueType;
 
 /**
  * The tables of keys in {@code docs/} say what the sections here say. They stand between two comments that name the section;
@@ -76,7 +81,7 @@ class KeyTablesTest {
     void everyKeyThatHasAnEffectIsExplained() {
         for (Section section : Schema.sections()) {
             assertThat(section.keys())
-                    .filteredOn(key -> key.applies() != Key.Applies.NEVER)
+                    .filteredOn(key -> key.applies() != SettingKey.Applies.NEVER)
                     .allSatisfy(key -> assertThat(key.text())
                             .as(section.label() + "." + key.path())
                             .isNotEmpty());
@@ -85,7 +90,7 @@ class KeyTablesTest {
 
     private static String table(Section section) {
         Map<String, String> rows = new LinkedHashMap<>();
-        for (Key key : section.keys()) {
+        for (SettingKey key : section.keys()) {
             if (key.text().isEmpty()) {
                 rows.put(
                         "*",
@@ -106,10 +111,10 @@ class KeyTablesTest {
         return table.replace("<", "\\<");
     }
 
-    private static String fallback(Key key) {
+    private static String fallback(SettingKey key) {
         Object zero = key.kind().zero();
         String text = shown(key, key.fallback());
-        if (key.missing() == Key.Missing.DEFAULT || Objects.equals(zero, key.fallback())) {
+        if (key.missing() == SettingKey.Missing.DEFAULT || Objects.equals(zero, key.fallback())) {
             return text;
         }
         boolean isFine = zero == null
@@ -117,18 +122,19 @@ class KeyTablesTest {
         return text + (isFine ? "; left out: " + shown(key, zero) : "; has to be given");
     }
 
-    private static String shown(Key key, Object value) {
-        if (value instanceof Boolean || !Kind.isZero(value) && !Map.of().equals(value)) {
+    private static String shown(SettingKey key, Object value) {
+        if (value instanceof Boolean || !ValueType.isZero(value) && !Map.of().equals(value)) {
             Object json = key.kind().toJson(value);
-            return "`" + (json instanceof String text ? text : Json.compact(json)) + "`";
+            return "`" + (json instanceof String text ? text : JsonTree.compact(json)) + "`";
         }
         return value instanceof Long || value instanceof java.time.Duration
                 ? "`" + key.kind().toJson(value) + "`"
                 : "none";
     }
 
-    private static String value(Key key) {
-        Stream<String> ranges = key.rules().stream().map(Key.Rule::range).filter(range -> !range.equals("given"));
+    private static String value(SettingKey key) {
+        Stream<String> ranges =
+                key.rules().stream().map(SettingKey.Rule::range).filter(range -> !range.equals("given"));
         return Stream.concat(Stream.of(key.kind().shortWords()), ranges).collect(Collectors.joining(", "))
                 + (key.secret() ? "; never shown" : "");
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.config.load.DaemonFlags;
 
 /** Files and folders that service.json names are looked at before a component needs them. */
 class NamedFilesTest {

@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.config.load.LoadedConfig;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
@@ -183,7 +184,7 @@ class PeerConfigurationTest {
         framework.service(Runnable.class).run();
 
         assertThat(framework.configurations().get("org.pinion.informer.tags")).containsEntry("metric.ttl", "30s");
-        assertThat(framework.service(ClusterConfig.class).settings().peername()).isEqualTo(Loaded.hostName());
+        assertThat(framework.service(ClusterConfig.class).settings().peername()).isEqualTo(LoadedConfig.hostName());
         assertThat(framework.stopped()).isFalse();
     }
 }

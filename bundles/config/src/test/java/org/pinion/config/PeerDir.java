@@ -20,16 +20,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.pinion.config.file.JsonTree;
+import org.pinion.config.load.ComponentSelection;
+import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.schema.ActiveSection;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.ConfigFiles.Reading;
 
 /** A peer's folder for tests: a fresh one whose service.json is changed. */
-record PeerDir(Path path) {
-    static PeerDir fresh(Path path) {
+public record PeerDir(Path path) {
+    public static PeerDir fresh(Path path) {
         return fresh(path, "crdt");
     }
 
-    static PeerDir fresh(Path path, String consensus) {
+    public static PeerDir fresh(Path path, String consensus) {
         try {
             new PeerFiles()
                     .init(path, new InitOptions(consensus, "pebble", "kubo", "", false, List.of(), true, Map.of()));
@@ -40,7 +45,7 @@ record PeerDir(Path path) {
     }
 
     /** Sets a key of service.json: a JSON value; an empty one removes the key. */
-    PeerDir set(String path, String json) {
+    public PeerDir set(String path, String json) {
         return change(root -> {
             Map<String, Object> at = root;
             String[] names = path.split("/");
@@ -52,7 +57,7 @@ record PeerDir(Path path) {
             } else {
                 at.put(
                         names[names.length - 1],
-                        Json.parseObject("{\"v\":" + json + "}").get("v"));
+                        JsonTree.parseObject("{\"v\":" + json + "}").get("v"));
             }
         });
     }
@@ -64,20 +69,20 @@ record PeerDir(Path path) {
 
     PeerDir change(Consumer<Map<String, Object>> change) {
         try {
-            Map<String, Object> json = Json.parseObject(Files.readString(service()));
+            Map<String, Object> json = JsonTree.parseObject(Files.readString(service()));
             change.accept(json);
-            Files.writeString(service(), Json.pretty(json, 2));
+            Files.writeString(service(), JsonTree.pretty(json, 2));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
         return this;
     }
 
-    Path service() {
+    public Path service() {
         return path.resolve("service.json");
     }
 
-    Reading read(Map<String, String> flags, String... environment) {
+    public Reading read(Map<String, String> flags, String... environment) {
         Map<String, String> variables = new LinkedHashMap<>();
         for (int i = 0; i < environment.length; i += 2) {
             variables.put(environment[i], environment[i + 1]);
@@ -89,25 +94,25 @@ record PeerDir(Path path) {
         }
     }
 
-    List<String> faults(String... environment) {
+    public List<String> faults(String... environment) {
         return read(Map.of(), environment).faults();
     }
 
     /** The sections that run; there must be no fault. */
-    Map<String, ActiveSection> active(Map<String, String> flags, String... environment) {
+    public Map<String, ActiveSection> active(Map<String, String> flags, String... environment) {
         Map<String, String> variables = new LinkedHashMap<>();
         for (int i = 0; i < environment.length; i += 2) {
             variables.put(environment[i], environment[i + 1]);
         }
-        Loaded loaded = Loaded.of(path, variables);
-        Selection selection = Selection.of(loaded, DaemonFlags.of(flags::get));
+        LoadedConfig loaded = LoadedConfig.of(path, variables);
+        ComponentSelection selection = ComponentSelection.of(loaded, DaemonFlags.of(flags::get));
         if (!loaded.faults().isEmpty()) {
             throw new AssertionError(loaded.faults());
         }
         return selection.active();
     }
 
-    Map<String, ActiveSection> active() {
+    public Map<String, ActiveSection> active() {
         return active(Map.of());
     }
 }

@@ -15,11 +15,11 @@ package org.pinion.config;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.Section;
 
-/**
- * Sections of service.json as components get them, for the components' own tests. It lies in the package of {@code config},
- * which alone knows every key and its default.
- */
+/** Sections of service.json as components receive them, for the tests of those components. */
 public final class TestSection {
     private TestSection() {}
 

@@ -1,0 +1,124 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pinion.config.listeners.ListenAddresses;
+import org.pinion.config.load.ComponentSelection;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.ConsensusSections;
+import org.pinion.ipld.multiformats.Multiaddr;
+
+/**
+ * Finds listeners that accept writes without authentication although the operator probably does not want that: those that
+ * are not on loopback, and those beside an API that requires a password. Unix sockets are protected by their file
+ * permissions. Pure.
+ */
+public final class UnauthenticatedListeners {
+    private static final String CREDENTIALS = "basic_auth_credentials";
+    private static final Set<String> WITH_CREDENTIALS = Set.of("api.restapi", "api.pinsvcapi");
+    private static final Set<String> WITHOUT_CREDENTIALS = Set.of("api.ipfsproxy", "api.kuborpc");
+    private static final List<String> ADDRESS_PROPERTIES = List.of(
+            "http.listen.multiaddress",
+            "legacy.http.listen.multiaddress",
+            "libp2p.listen.multiaddress",
+            "listen.multiaddress");
+
+    private UnauthenticatedListeners() {}
+
+    /**
+     * The open addresses of one section.
+     *
+     * @param section for example {@code api.ipfsproxy}
+     * @param addresses at least one
+     * @param remedy what the operator can do
+     */
+    public record Finding(String section, List<String> addresses, String remedy) {
+        public String place() {
+            return section + " at " + String.join(", ", addresses);
+        }
+
+        public String line() {
+            return place() + " accepts writes without authentication; " + remedy;
+        }
+    }
+
+    /** Returns the findings for a configuration without faults, in the order of its sections. */
+    public static List<Finding> of(LoadedConfig loaded, ComponentSelection selection) {
+        List<ActiveSection> writable = selection.active().values().stream()
+                .filter(section ->
+                        WITH_CREDENTIALS.contains(section.label()) || WITHOUT_CREDENTIALS.contains(section.label()))
+                .toList();
+        boolean besideProtected = writable.stream().anyMatch(UnauthenticatedListeners::isProtected);
+        List<Finding> findings = new ArrayList<>();
+        for (ActiveSection section : writable) {
+            if (!isProtected(section)) {
+                findings.add(new Finding(
+                        section.label(), open(addresses(section), besideProtected), remedy(section, besideProtected)));
+            }
+        }
+        if (trustsAnyHost(loaded, selection)) {
+            findings.add(new Finding(
+                    "cluster",
+                    open(loaded.values("cluster").texts("listen_multiaddress").stream(), besideProtected),
+                    "set cluster.secret on all peers"));
+        }
+        return findings.stream()
+                .filter(finding -> !finding.addresses().isEmpty())
+                .toList();
+    }
+
+    private static boolean isProtected(ActiveSection section) {
+        return section.secrets().containsKey(CREDENTIALS);
+    }
+
+    /** Without a secret any host can connect, and Raft or a wildcard in {@code trusted_peers} then lets it write. */
+    private static boolean trustsAnyHost(LoadedConfig loaded, ComponentSelection selection) {
+        if (!loaded.values("cluster").text("secret").isEmpty()) {
+            return false;
+        }
+        return selection.active().values().stream()
+                .anyMatch(section -> section.label().equals("consensus.raft")
+                        || (section.label().equals("consensus.crdt")
+                                && loaded.values(section.label())
+                                        .texts("trusted_peers")
+                                        .contains(ConsensusSections.ANYONE)));
+    }
+
+    private static Stream<String> addresses(ActiveSection section) {
+        return ADDRESS_PROPERTIES.stream()
+                .flatMap(name ->
+                        section.properties().get(name) instanceof String[] list ? Stream.of(list) : Stream.empty());
+    }
+
+    private static List<String> open(Stream<String> addresses, boolean besideProtected) {
+        return addresses
+                .filter(text -> {
+                    Multiaddr address = Multiaddr.parse(text);
+                    return !address.has("unix") && (besideProtected || !ListenAddresses.isLoopback(address));
+                })
+                .toList();
+    }
+
+    private static String remedy(ActiveSection section, boolean besideProtected) {
+        String move = besideProtected
+                ? "another API requires a password, so use a /unix address or remove the section"
+                : "listen on 127.0.0.1 or a /unix address, or remove the section";
+        return WITH_CREDENTIALS.contains(section.label()) ? "set " + section.label() + "." + CREDENTIALS : move;
+    }
+}

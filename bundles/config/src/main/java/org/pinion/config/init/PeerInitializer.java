@@ -1,0 +1,349 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config.init;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.config.file.ConfigDocument;
+import org.pinion.config.file.JsonTree;
+import org.pinion.config.file.PeerPaths;
+import org.pinion.config.file.PrivateFiles;
+import org.pinion.config.file.ServiceFile;
+import org.pinion.config.follower.FollowerConfig;
+import org.pinion.config.identity.IdentityFile;
+import org.pinion.config.listeners.FreePortFinder;
+import org.pinion.config.listeners.ListenAddresses;
+import org.pinion.config.load.ClusterSettingsReader;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.schema.ClusterSecretHex;
+import org.pinion.config.schema.DatastoreSections;
+import org.pinion.config.schema.EnvironmentReader;
+import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.Section;
+import org.pinion.config.schema.SettingValues;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.ConfigFiles.InitOptions;
+import org.pinion.spi.config.ConfigFiles.InitResult;
+
+/** Makes service.json, identity.json and peerstore as the reference's {@code init}. Nothing is written before all is checked. */
+public final class PeerInitializer {
+    /** Sections whose listeners get free ports. */
+    private static final Map<String, String> LISTENERS = Map.of(
+            "cluster", "listen_multiaddress",
+            "api.restapi", "http_listen_multiaddress",
+            "api.pinsvcapi", "http_listen_multiaddress",
+            "api.ipfsproxy", "listen_multiaddress",
+            "api.kuborpc", "listen_multiaddress",
+            "ipfs_connector.embedded", "listen_multiaddresses");
+
+    private static final String EMBEDDED = "ipfs_connector.embedded";
+    /** The bootstrap peers and the delegated router that Kubo uses beside its DHT. */
+    private static final Map<String, List<String>> KUBO_DEFAULTS = Map.of(
+            "routing_bootstrap",
+            List.of(
+                    "/dnsaddr/bootstrap.libp2p.io/p2p/QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN",
+                    "/dnsaddr/bootstrap.libp2p.io/p2p/QmQCU2EcMqAqQPR2i9bChDtGNJchTbq5TbXJJ16u19uLTa",
+                    "/dnsaddr/bootstrap.libp2p.io/p2p/QmbLHAnMoJPWSCR5Zhtx6BHJX9KiKNN6tpvbUcqanj75Nb",
+                    "/dnsaddr/bootstrap.libp2p.io/p2p/QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt",
+                    "/dnsaddr/va1.bootstrap.libp2p.io/p2p/12D3KooWKnDdG3iXw9eTFijk3EWSunZcFi54Zka4wmtqtt6rPxc8",
+                    "/ip4/104.131.131.82/tcp/4001/p2p/QmaCpDMGvV2BGHeYERUEnRQAwe3N8SzbUtfsmvsqQLuvuJ"),
+            "routing_endpoints",
+            List.of("https://cid.contact"));
+
+    private final Path folder;
+    private final InitOptions options;
+    private final Map<String, SettingValues> sections = new LinkedHashMap<>();
+    private final List<String> lines = new ArrayList<>();
+
+    public PeerInitializer(Path folder, InitOptions options) {
+        this.folder = folder.toAbsolutePath().normalize();
+        this.options = options;
+    }
+
+    /** All three files with a whole configuration. */
+    public InitResult createAll() throws IOException {
+        prepare();
+        Path peerstore = folder.resolve(ClusterSettingsReader.peerstore(get("cluster")));
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        for (String type : Schema.TYPES) {
+            sections.forEach((label, values) -> {
+                Section section = Schema.get(label);
+                if (section.type().equals(type)) {
+                    Section.put(json, label, section.toJson(values, false));
+                }
+            });
+        }
+        IdentityFile identity = write(json);
+        writePeerstore(peerstore);
+        return new InitResult(identity.id(), lines);
+    }
+
+    /** A configuration that only names its source. */
+    public InitResult source(String url) throws IOException {
+        prepare();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("source", url);
+        IdentityFile identity = write(json);
+        return new InitResult(identity.id(), lines);
+    }
+
+    /**
+     * The files of a follower: its source, and local.json with the choices for this machine.
+     *
+     * @return notes for the user
+     */
+    public List<String> follower(String url, String share) throws IOException {
+        source(url);
+        ConfigDocument local = ConfigDocument.copyOf(Map.of());
+        List<String> notes = new ArrayList<>();
+        if (!share.isEmpty()) {
+            local.set("cluster", "follower_share", share);
+        }
+        if (isMvStore()) {
+            local.only("datastore", "mvstore", Map.of());
+        }
+        if (sections.containsKey(EMBEDDED)) {
+            SettingValues node = get(EMBEDDED);
+            for (String path : List.of("listen_multiaddresses", "routing", "routing_bootstrap", "routing_endpoints")) {
+                local.set(EMBEDDED, path, node.get(path));
+            }
+            notes.add("The embedded IPFS node stores at most "
+                    + FollowerConfig.storageMax(share).orElse(node.text("storage_max")) + "; set " + EMBEDDED
+                    + ".storage_max in " + folder.resolve(PeerPaths.FOLLOWER_OVERRIDES) + " to change that.");
+        }
+        if (!local.json().isEmpty()) {
+            PrivateFiles.writeAtomically(
+                    folder.resolve(PeerPaths.FOLLOWER_OVERRIDES), JsonTree.pretty(local.json(), 2) + "\n");
+        }
+        return notes;
+    }
+
+    private void prepare() throws IOException {
+        checkOptions();
+        Path file = folder.resolve(ServiceFile.FILE);
+        if (Files.exists(file) && !options.force()) {
+            throw bad("overwriting " + file + ": it exists; use --force, a copy is kept");
+        }
+        choose();
+        if (options.randomPorts()) {
+            randomPorts();
+        }
+        applyEnvironment();
+        publicNetwork();
+        secret();
+        peers();
+    }
+
+    private void checkOptions() {
+        if (!Set.of("crdt", "raft").contains(options.consensus())) {
+            throw bad("choosing consensus: flag value must be set to 'raft' or 'crdt'");
+        }
+        if (!DatastoreSections.REFERENCE.contains(options.datastore())
+                && !DatastoreSections.OURS.contains(options.datastore())) {
+            throw bad("choosing datastore: flag value must be set to 'leveldb', 'badger', 'badger3' or 'pebble'"
+                    + " (or to 'rocksdb' or 'mvstore')");
+        }
+        if (!Set.of("kubo", "embedded").contains(options.ipfs())) {
+            throw bad("choosing ipfs: flag value must be set to 'kubo' or 'embedded'");
+        }
+        for (Multiaddr address : options.peers()) {
+            if (address.peerId().isEmpty()) {
+                throw bad("getting AddrInfos from peer multiaddresses: invalid p2p multiaddr: " + address
+                        + " must end in /p2p/PEERID");
+            }
+        }
+    }
+
+    private void choose() {
+        boolean embedded = options.ipfs().equals("embedded");
+        boolean crdt = options.consensus().equals("crdt");
+        Stream.of(
+                        Stream.of("cluster", "consensus." + options.consensus(), "api.ipfsproxy"),
+                        embedded ? Stream.of("api.kuborpc") : Stream.<String>empty(),
+                        Stream.of("api.pinsvcapi", "api.restapi"),
+                        embedded ? Stream.of("api.webui") : Stream.<String>empty(),
+                        Stream.of(embedded ? EMBEDDED : "ipfs_connector.ipfshttp"),
+                        Stream.of("pin_tracker.stateless", "monitor.pubsubmon", "allocator.balanced"),
+                        Stream.of("informer.disk", "informer.pinqueue", "informer.tags"),
+                        Stream.of("observations.metrics", "observations.tracing"),
+                        // As in the reference, a file for Raft names no datastore; RocksDB is used then.
+                        crdt || isMvStore() ? Stream.of("datastore." + options.datastore()) : Stream.<String>empty())
+                .flatMap(labels -> labels)
+                .forEach(label -> sections.put(label, Schema.get(label).defaults()));
+        if (embedded) {
+            get(EMBEDDED).set("listen_multiaddresses", ListenAddresses.EMBEDDED_NODE);
+            get(EMBEDDED).set("routing", "auto");
+        }
+        byte[] secret = new byte[ClusterSecretHex.BYTES];
+        new SecureRandom().nextBytes(secret);
+        get("cluster").set("secret", HexFormat.of().formatHex(secret));
+        get("cluster").set("peername", LoadedConfig.hostName());
+    }
+
+    private boolean isMvStore() {
+        return options.datastore().equals("mvstore");
+    }
+
+    private SettingValues get(String label) {
+        SettingValues values = sections.get(label);
+        if (values == null) {
+            throw new IllegalArgumentException("no section " + label);
+        }
+        return values;
+    }
+
+    private void randomPorts() throws IOException {
+        try (FreePortFinder ports = new FreePortFinder()) {
+            for (Map.Entry<String, SettingValues> section : sections.entrySet()) {
+                String path = LISTENERS.get(section.getKey());
+                if (path == null) {
+                    continue;
+                }
+                List<String> free = new ArrayList<>();
+                for (String address : section.getValue().texts(path)) {
+                    free.add(ports.replace(address));
+                }
+                section.getValue().set(path, List.copyOf(free));
+            }
+        }
+        if (sections.containsKey("api.kuborpc")) {
+            // the proxy goes on to the node's own API, which has just moved
+            get("api.ipfsproxy")
+                    .set(
+                            "node_multiaddress",
+                            get("api.kuborpc").texts("listen_multiaddress").get(0));
+        }
+    }
+
+    private void applyEnvironment() {
+        List<String> faults = new ArrayList<>();
+        EnvironmentReader reader = new EnvironmentReader(options.environment(), folder, faults, lines);
+        sections.replaceAll((label, values) -> reader.apply(Schema.get(label), values));
+        if (!faults.isEmpty()) {
+            throw bad("applying environment variables to configuration: " + String.join("\n", faults));
+        }
+    }
+
+    /** Whom a node with routing asks first: as Kubo's defaults, unless the environment names others or nobody. */
+    private void publicNetwork() {
+        if (!sections.containsKey(EMBEDDED) || get(EMBEDDED).text("routing").equals("none")) {
+            return;
+        }
+        KUBO_DEFAULTS.forEach((path, values) -> {
+            String variable = Schema.get(EMBEDDED)
+                    .key(path)
+                    .orElseThrow()
+                    .variable(Schema.get(EMBEDDED).variablePrefix());
+            if (!options.environment().containsKey(variable)) {
+                get(EMBEDDED).set(path, values);
+            }
+        });
+    }
+
+    private void secret() {
+        SettingValues cluster = get("cluster");
+        if (!options.secret().isEmpty()) {
+            try {
+                ClusterSecretHex.decode(options.secret());
+            } catch (IllegalArgumentException e) {
+                throw bad("parsing user-provided secret: " + e.getMessage());
+            }
+            cluster.set("secret", options.secret());
+        }
+        cluster.set("secret", cluster.text("secret").toLowerCase(Locale.ROOT));
+        if (cluster.text("secret").isEmpty()) {
+            lines.add("Cluster secret is empty, cluster will start on unprotected network.");
+        }
+    }
+
+    private void peers() {
+        if (options.peers().isEmpty()) {
+            return;
+        }
+        List<String> ids = byPeer().keySet().stream().map(PeerId::toString).toList();
+        boolean crdt = options.consensus().equals("crdt");
+        get("consensus." + options.consensus()).set(crdt ? "trusted_peers" : "init_peerset", ids);
+    }
+
+    private Map<PeerId, Set<Multiaddr>> byPeer() {
+        Map<PeerId, Set<Multiaddr>> peers = new LinkedHashMap<>();
+        for (Multiaddr address : options.peers()) {
+            Set<Multiaddr> addresses =
+                    peers.computeIfAbsent(address.peerId().orElseThrow(), peer -> new LinkedHashSet<>());
+            if (!address.withoutPeerId().isEmpty()) {
+                addresses.add(address);
+            }
+        }
+        return peers;
+    }
+
+    private IdentityFile write(Map<String, @Nullable Object> json) throws IOException {
+        Path service = folder.resolve(ServiceFile.FILE);
+        boolean newIdentity = IdentityFile.isMissing(folder);
+        IdentityFile identity;
+        try {
+            identity = newIdentity
+                    ? IdentityFile.generate().withEnvironment(options.environment())
+                    : IdentityFile.load(folder, options.environment(), Map.of());
+        } catch (IllegalArgumentException e) {
+            throw bad(LoadedConfig.text(e));
+        }
+        PrivateFiles.createFolder(folder);
+        if (Files.exists(service)) {
+            lines.add("previous configuration kept as " + PrivateFiles.backUp(service) + ".");
+        }
+        PrivateFiles.writeAtomically(service, JsonTree.pretty(json, 2));
+        lines.add("configuration written to " + service + ".");
+        if (newIdentity) {
+            PrivateFiles.writeAtomically(folder.resolve(IdentityFile.FILE), identity.toFile());
+            lines.add("new identity written to " + folder.resolve(IdentityFile.FILE));
+        }
+        return identity;
+    }
+
+    private void writePeerstore(Path file) throws IOException {
+        if (Files.exists(file) && Files.size(file) > 0) {
+            lines.add("previous peerstore kept as " + PrivateFiles.backUp(file) + ".");
+        }
+        List<String> addresses = byPeer().values().stream()
+                .flatMap(Set::stream)
+                .map(Multiaddr::toString)
+                .toList();
+        Files.write(file, addresses);
+        lines.add(
+                options.peers().isEmpty()
+                        ? "new empty peerstore written to " + file + "."
+                        : "peerstore written to " + file + " with "
+                                + options.peers().size() + " entries.");
+    }
+
+    private static ClusterException bad(String text) {
+        return new ClusterException(ErrorCode.BAD_REQUEST, text);
+    }
+}

@@ -1,0 +1,85 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config.live;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.pinion.config.check.UnauthenticatedListeners;
+import org.pinion.config.load.DaemonFlags;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The lines of this bundle that operators and tests rely on. */
+public final class ConfigLog {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.config");
+
+    public void noFolder() {
+        LOG.info("framework property {} is not set: no configuration is read", DaemonFlags.FOLDER);
+    }
+
+    public void refused(String fault) {
+        LOG.error("error loading configurations: {}", fault);
+    }
+
+    void reloaded(List<String> unsaved) {
+        LOG.info("configuration read again{}", unsaved.isEmpty() ? "" : "; unsaved changes kept: " + unsaved);
+    }
+
+    void unauthenticated(UnauthenticatedListeners.Finding finding) {
+        LOG.warn("{}", finding.line());
+    }
+
+    public void note(String note) {
+        LOG.debug("{}", note);
+    }
+
+    public void openNetwork() {
+        LOG.warn("Cluster secret is empty, cluster will start on unprotected network.");
+    }
+
+    public void datastore(String factory, String section) {
+        LOG.info(
+                "Datastore backend: {}{}",
+                factory,
+                section.equals(factory) ? "" : ", which datastore." + section + " of service.json means here");
+    }
+
+    void created(String pid, String section) {
+        LOG.debug("configuration pid={} section={}", pid, section);
+    }
+
+    void changed(String line) {
+        LOG.info("configuration changed: {}", line);
+    }
+
+    void notReloaded(long faults) {
+        LOG.warn("the configuration stays as it was: {} faults", faults);
+    }
+
+    void saved(Path file, Path copy) {
+        LOG.info("configuration saved in {}, the old one is {}", file, copy);
+    }
+
+    void stillThere(String section, long seconds) {
+        LOG.warn("{} is still there after {} s", section, seconds);
+    }
+
+    void putBack(String pid, String fault) {
+        LOG.warn("change of {} refused, the old values are back: {}", pid, fault);
+    }
+
+    public void broken(String doing, Exception reason) {
+        LOG.error("error {}", doing, reason);
+    }
+}

@@ -1,0 +1,98 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config.view;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.config.file.ConfigDocument;
+import org.pinion.config.file.JsonTree;
+import org.pinion.config.load.ComponentSelection;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.Section;
+import org.pinion.config.schema.SettingKey;
+import org.pinion.config.schema.SettingValues;
+import org.pinion.config.schema.ValueType;
+import org.pinion.spi.config.ConfigFiles.Setting;
+
+/** Every value that counts, and who says so. */
+public final class EffectiveSettings {
+    private static final String DEFAULT = "default";
+
+    private final LoadedConfig loaded;
+    private final ConfigDocument file;
+    private final List<Setting> settings = new ArrayList<>();
+
+    private EffectiveSettings(LoadedConfig loaded) {
+        this.loaded = loaded;
+        file = ConfigDocument.copyOf(loaded.json());
+    }
+
+    /** Of the sections that a start with this selection uses, in the order of their type. */
+    public static List<Setting> of(LoadedConfig loaded, ComponentSelection selection) {
+        EffectiveSettings all = new EffectiveSettings(loaded);
+        if (!loaded.isRead()) {
+            return List.of();
+        }
+        for (Section section : Schema.sections()) {
+            if (section.equals(Schema.CLUSTER) || selection.active().containsKey(section.pid())) {
+                all.add(section);
+            }
+        }
+        selection.active().values().stream()
+                .filter(section -> loaded.unknown().containsKey(section.label()))
+                .forEach(section -> all.settings.add(new Setting(
+                        section.label(),
+                        JsonTree.compact(RedactedConfig.masked(loaded.unknown().get(section.label()))),
+                        loaded.origin())));
+        return List.copyOf(all.settings);
+    }
+
+    private void add(Section section) {
+        SettingValues values = loaded.values(section.label());
+        for (SettingKey key : section.keys()) {
+            Object value = key.kind().toJson(values.get(key.path()));
+            if (value == null || (key.written() == SettingKey.Written.NEVER && ValueType.isZero(value))) {
+                continue;
+            }
+            boolean hidden = key.secret() && !ValueType.isZero(value);
+            String name = section.label() + "." + key.path();
+            settings.add(
+                    new Setting(name, hidden ? RedactedConfig.HIDDEN : JsonTree.compact(value), from(section, key)));
+        }
+    }
+
+    private String from(Section section, SettingKey key) {
+        String variable = loaded.variable(section, key);
+        return !variable.isEmpty() ? variable : stands(section, key) ? loaded.origin() : DEFAULT;
+    }
+
+    private boolean stands(Section section, SettingKey key) {
+        Object at = file.section(section.label());
+        for (String name : key.path().split("\\.")) {
+            at = at instanceof Map<?, ?> map ? value(map, name) : null;
+        }
+        return at != null;
+    }
+
+    private static @Nullable Object value(Map<?, ?> map, String name) {
+        return map.entrySet().stream()
+                .filter(entry -> name.equalsIgnoreCase(String.valueOf(entry.getKey())) && entry.getValue() != null)
+                .findFirst()
+                .<Object>map(Map.Entry::getValue)
+                .orElse(null);
+    }
+}
