@@ -76,6 +76,7 @@
     <module>bundles/api/restapi</module>
     <module>bundles/api/pinsvcapi</module>
     <module>bundles/api/webui</module>
+    <module>bundles/api/common</module>
     <module>bundles/api/kuborpc</module>
     <module>bundles/api/gateway</module>
     <module>bundles/api/ipfsproxy</module>
@@ -368,6 +369,11 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.api.webui</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.api.common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -282,11 +282,18 @@
     <feature>pinion-api-restapi</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.webui/${project.version}</bundle>
   </feature>
+  <feature name="pinion-api-common" version="${project.version}">
+    <feature>pinion-contracts</feature>
+    <feature>pinion-jackson</feature>
+    <bundle start-level="82">mvn:org.pinion/org.pinion.api.common/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-gateway" version="${project.version}">
+    <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-kuborpc" version="${project.version}">
+    <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-api-gateway</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.kuborpc/${project.version}</bundle>

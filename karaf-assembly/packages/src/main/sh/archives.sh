@@ -21,7 +21,7 @@ root=$here/../../../../..
 packages=$target/packages
 stage=$target/stage
 client='.*/system/(com/fasterxml|com/google/protobuf|info/picocli|io/netty|org/bouncycastle|org/slf4j)/.*'
-client+='|.*/org\.pinion\.(cli\.ctl|client|ipld\.dag|ipld\.multiformats|libp2p\.api|libp2p\.host|spi)/.*'
+client+='|.*/org\.pinion\.(cli\.catalogue|cli\.ctl|client|ipld\.dag|ipld\.multiformats|json|libp2p\.api|libp2p\.host|spi)/.*'
 rm -rf "$packages" "$stage"
 mkdir -p "$packages" "$stage"
 
