@@ -37,6 +37,14 @@ public interface HttpApi {
     List<Route> routes();
 
     /**
+     * A number that changes whenever {@link #routes} would return other routes. The server compares it for every request and then
+     * reads the routes again, without closing connections. Must not block.
+     */
+    default long routesRevision() {
+        return 0;
+    }
+
+    /**
      * Whether the server redirects paths with empty parts, dots or a slash at the end to the clean one. An API to which
      * such paths mean something says no and gets them as they came.
      */

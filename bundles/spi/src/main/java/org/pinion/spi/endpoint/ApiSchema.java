@@ -1,0 +1,131 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.endpoint;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The JSON Schema of a parameter or a body. Immutable: every method returns a changed copy.
+ *
+ * @param name its name among the components of the OpenAPI document; empty if it is written inline
+ * @param keywords JSON Schema keywords; the values are strings, numbers, booleans, schemas, and lists and maps of these
+ * @spec https://json-schema.org/draft/2020-12
+ */
+public record ApiSchema(String name, Map<String, Object> keywords) {
+    /** Any string. */
+    public static final ApiSchema STRING = ofType("string");
+
+    /** A whole number of at most 64 bits. */
+    public static final ApiSchema INTEGER = ofType("integer");
+
+    /** Any number. */
+    public static final ApiSchema NUMBER = ofType("number");
+
+    /** True or false. */
+    public static final ApiSchema BOOLEAN = ofType("boolean");
+
+    /** A time in RFC 3339. */
+    public static final ApiSchema TIME = STRING.with("format", "date-time");
+
+    /** Raw bytes, such as a file. */
+    public static final ApiSchema BINARY = STRING.with("format", "binary");
+
+    /** An object; {@link #field} adds its fields. */
+    public static final ApiSchema OBJECT = ofType("object");
+
+    /** Checks the name and copies the keywords in their order. */
+    public ApiSchema {
+        if (!name.chars().allMatch(c -> c < 128 && Character.isLetterOrDigit(c))) {
+            throw new IllegalArgumentException("a schema's name must consist of letters and digits: " + name);
+        }
+        keywords = Collections.unmodifiableMap(new LinkedHashMap<>(keywords));
+    }
+
+    private static ApiSchema ofType(String type) {
+        return new ApiSchema("", Map.of("type", type));
+    }
+
+    /** One of the given strings. */
+    public static ApiSchema choice(String... values) {
+        return STRING.with("enum", List.of(values));
+    }
+
+    /** An array. As a query parameter, it may be repeated. */
+    public static ApiSchema arrayOf(ApiSchema items) {
+        return ofType("array").with("items", items);
+    }
+
+    /** An object with arbitrary keys. As a query parameter, each key is sent as a parameter of its own. */
+    public static ApiSchema mapOf(ApiSchema values) {
+        return OBJECT.with("additionalProperties", values);
+    }
+
+    /** A value that matches exactly one of the schemas. */
+    public static ApiSchema oneOf(ApiSchema... schemas) {
+        return new ApiSchema("", Map.of("oneOf", List.of(schemas)));
+    }
+
+    /** This schema under a name, which generated clients use for their class. Name it last: other changes drop the name. */
+    public ApiSchema named(String componentName) {
+        return new ApiSchema(componentName, keywords);
+    }
+
+    /** This schema with a keyword, such as {@code default}, {@code minimum} or {@code maximum}. */
+    public ApiSchema with(String keyword, Object value) {
+        Map<String, Object> changed = new LinkedHashMap<>(keywords);
+        changed.put(keyword, value);
+        return new ApiSchema("", changed);
+    }
+
+    /** This schema with a description. */
+    public ApiSchema describedAs(String description) {
+        return with("description", description);
+    }
+
+    /** This schema, or null. */
+    public ApiSchema orNull() {
+        return name.isEmpty() && !type().isEmpty()
+                ? with("type", List.of(type(), "null"))
+                : oneOf(this, ofType("null"));
+    }
+
+    /** This object with a field that is always present. */
+    public ApiSchema field(String field, ApiSchema schema) {
+        List<Object> required = new ArrayList<>();
+        if (keywords.get("required") instanceof List<?> before) {
+            required.addAll(before);
+        }
+        required.add(field);
+        return optionalField(field, schema).with("required", List.copyOf(required));
+    }
+
+    /** This object with a field that may be missing. */
+    public ApiSchema optionalField(String field, ApiSchema schema) {
+        Map<Object, Object> properties = new LinkedHashMap<>();
+        if (keywords.get("properties") instanceof Map<?, ?> before) {
+            properties.putAll(before);
+        }
+        properties.put(field, schema);
+        return with("properties", Collections.unmodifiableMap(properties));
+    }
+
+    /** The keyword {@code type}; empty if there is none or there are several. */
+    public String type() {
+        return keywords.get("type") instanceof String type ? type : "";
+    }
+}

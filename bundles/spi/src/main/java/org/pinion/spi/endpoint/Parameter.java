@@ -1,0 +1,65 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.endpoint;
+
+/**
+ * A parameter of an endpoint.
+ *
+ * @param name as it is sent; for a path parameter, the variable of the path
+ * @param location where it is sent
+ * @param schema its type. For a {@link JsonHandler}, the keywords {@code type}, {@code enum}, {@code minimum}, {@code maximum}
+ *     and {@code default} are enforced
+ * @param description one sentence, for the OpenAPI document and the command's help
+ * @param required whether a request without it is refused
+ */
+public record Parameter(String name, Location location, ApiSchema schema, String description, boolean required) {
+    /** Where a parameter is sent. */
+    public enum Location {
+        /** In a variable of the path. */
+        PATH,
+        /** In the query. */
+        QUERY,
+        /** In a request header. */
+        HEADER
+    }
+
+    /** Checks the name. */
+    public Parameter {
+        if (name.isEmpty() || !name.chars().allMatch(c -> c == '-' || c == '_' || Character.isLetterOrDigit(c))) {
+            throw new IllegalArgumentException(
+                    "a parameter's name must consist of letters, digits, - and _: \"" + name + "\"");
+        }
+        required = required || location == Location.PATH;
+    }
+
+    /** A string in the path. */
+    public static Parameter path(String name, String description) {
+        return new Parameter(name, Location.PATH, ApiSchema.STRING, description, true);
+    }
+
+    /** An optional query parameter. */
+    public static Parameter query(String name, ApiSchema schema, String description) {
+        return new Parameter(name, Location.QUERY, schema, description, false);
+    }
+
+    /** An optional request header. */
+    public static Parameter header(String name, String description) {
+        return new Parameter(name, Location.HEADER, ApiSchema.STRING, description, false);
+    }
+
+    /** This parameter, which a request must have. */
+    public Parameter asRequired() {
+        return new Parameter(name, location, schema, description, true);
+    }
+}
