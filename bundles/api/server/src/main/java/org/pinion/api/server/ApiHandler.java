@@ -63,7 +63,7 @@ final class ApiHandler {
     private final AbsentApis absent;
     private final Supplier<List<OperationListener>> listeners;
     private final RequestLogger requestLog;
-    private final Router router;
+    private volatile Routes routes;
     /** Passes on what no route fits; null = there is no such handler. */
     private final @Nullable Route otherwise;
 
@@ -91,7 +91,7 @@ final class ApiHandler {
         this.clock = clock;
         this.listeners = listeners;
         this.requestLog = new RequestLogger(api.name(), api.settings().requestLog(), listeners);
-        this.router = new Router(api.routes());
+        this.routes = Routes.of(api);
         this.otherwise = api.otherwise()
                 .map(passing -> new Route("Otherwise", "*", "/", passing))
                 .orElse(null);
@@ -125,7 +125,19 @@ final class ApiHandler {
     }
 
     Router router() {
-        return router;
+        Routes current = routes;
+        if (current.revision != api.routesRevision()) {
+            current = Routes.of(api);
+            routes = current;
+        }
+        return current.router;
+    }
+
+    /** The revision is read first, so routes that change meanwhile are read again by the next request. */
+    private record Routes(long revision, Router router) {
+        static Routes of(HttpApi api) {
+            return new Routes(api.routesRevision(), new Router(api.routes()));
+        }
     }
 
     /** Whether it takes what no route fits. */
@@ -261,7 +273,7 @@ final class ApiHandler {
             return;
         }
         if (match.route() == null && match.wrongMethod()) {
-            exchange.status(405);
+            exchange.status(405).header("Allow", router().allowed(path));
             exchange.finish(end);
             return;
         }

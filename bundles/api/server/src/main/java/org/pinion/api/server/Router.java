@@ -61,6 +61,17 @@ final class Router {
         return new Match(null, Map.of(), wrongMethod);
     }
 
+    /** The methods that have a route for a path, as the value of an {@code Allow} header. */
+    String allowed(String path) {
+        String[] segments = segments(path);
+        return entries.stream()
+                .filter(entry -> entry.match(segments) != null)
+                .map(entry -> entry.route.method())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+    }
+
     /** How many segments of a path, from its beginning, stand in a route; what no route fits belongs to the nearest API. */
     int nearness(String path) {
         String[] segments = segments(path);
