@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cli.catalogue</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
     <dependency>

@@ -17,8 +17,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -59,7 +57,7 @@ final class AddConfirmation {
             }
             try {
                 // the client has no executors, so it waits on its caller's thread, as commands do between polls
-                new CountDownLatch(1).await(POLL.toMillis(), TimeUnit.MILLISECONDS);
+                Thread.sleep(POLL.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while waiting for the pin of " + root);

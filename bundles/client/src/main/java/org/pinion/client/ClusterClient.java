@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.pinion.client.http.TextUpload;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
@@ -403,6 +404,22 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
      */
     public void add(AddSource source, AddParams params, Executor sender, AddOutput output) throws IOException {
         http.add("/add?" + Queries.of(params), source, sender, output);
+    }
+
+    /**
+     * Sends a request without a body to an endpoint that has no method here, such as one of a third-party bundle.
+     *
+     * @param method the HTTP method in upper case
+     * @param target the path and query, percent-encoded, beginning with a slash
+     * @return the response body, which the caller closes. Reading throws {@link ApiException} if the connection breaks or
+     *     the server reports a failure at the end of the stream
+     * @throws IllegalArgumentException if the method or the target contains a character that a request line cannot have
+     */
+    public InputStream request(String method, String target) {
+        if (!method.matches("[A-Z]+") || !target.matches("/[!-~]*")) {
+            throw new IllegalArgumentException("not a method and a percent-encoded path: " + method + " " + target);
+        }
+        return http.body(method, target);
     }
 
     /** Closes all connections: calls that are under way on other threads fail. */

@@ -17,13 +17,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.http.StreamedBody;
 import org.pinion.spi.flow.Cursor;
 
 /** Reads documents one by one; what is not asked for stays with the server. For one thread. */
 final class DocumentCursor<T> implements Cursor<T> {
     private final HttpExchange exchange;
     private final Reader<T> reader;
-    private final @Nullable Sending body;
+    private final @Nullable StreamedBody body;
     private @Nullable JsonIn json;
 
     /** Reads a record at the current document. */
@@ -36,7 +37,7 @@ final class DocumentCursor<T> implements Cursor<T> {
      *
      * @param body what may still be on its way to the server; null = nothing
      */
-    DocumentCursor(HttpExchange exchange, Reader<T> reader, @Nullable Sending body) {
+    DocumentCursor(HttpExchange exchange, Reader<T> reader, @Nullable StreamedBody body) {
         this.exchange = exchange;
         this.reader = reader;
         this.body = body;

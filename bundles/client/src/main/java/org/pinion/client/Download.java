@@ -23,6 +23,10 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.pinion.client.http.HttpConnection;
+import org.pinion.client.http.Redirect;
+import org.pinion.client.http.SocketConnector;
+import org.pinion.client.http.Urls;
 
 /**
  * What is behind an {@code http} or {@code https} URL. Redirects are followed, proxies and trusted authorities are those of
@@ -94,9 +98,8 @@ public final class Download extends FilterInputStream {
     }
 
     private static HttpConnection connect(Redirect at, Map<String, String> environment) throws IOException {
-        ClientSettings settings = ClientSettings.of(at.address()).withProxies(Proxies.of(environment));
-        return new HttpConnection(
-                new SocketTransport(settings, at.https()).open(at.address(), ClientSettings.CONNECT_TIMEOUT));
+        SocketConnector sockets = new SocketConnector(at.https(), true, null, Proxies.of(environment)::of);
+        return new HttpConnection(sockets.open(at.address(), ClientSettings.CONNECT_TIMEOUT));
     }
 
     private static Map<String, String> headers(String user) {

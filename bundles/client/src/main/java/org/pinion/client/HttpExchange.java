@@ -22,13 +22,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.pinion.client.http.ConnectionPool;
+import org.pinion.client.http.HttpConnection;
+import org.pinion.client.http.Redirect;
 import org.pinion.spi.http.StreamEnd;
 
 /** A request that was answered without an error; its body is still to be read. */
 final class HttpExchange implements AutoCloseable {
     private static final String STREAM_ERROR = "x-stream-error";
 
-    private final Connections connections;
+    private final ConnectionPool connections;
     private final HttpConnection connection;
     private final HttpConnection.Answer answer;
     private final Request request;
@@ -44,7 +47,7 @@ final class HttpExchange implements AutoCloseable {
      */
     record Request(String line, Offsets offsets, Function<IOException, String> reason) {}
 
-    HttpExchange(Connections connections, HttpConnection connection, HttpConnection.Answer answer, Request request) {
+    HttpExchange(ConnectionPool connections, HttpConnection connection, HttpConnection.Answer answer, Request request) {
         this.connections = connections;
         this.connection = connection;
         this.answer = answer;

@@ -16,6 +16,7 @@ package org.pinion.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.net.SocketTimeoutException;
@@ -29,6 +30,14 @@ import java.util.StringJoiner;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.http.ConnectionPool;
+import org.pinion.client.http.HttpConnection;
+import org.pinion.client.http.Link;
+import org.pinion.client.http.PathPrefix;
+import org.pinion.client.http.Redirect;
+import org.pinion.client.http.SocketConnector;
+import org.pinion.client.http.StreamedBody;
+import org.pinion.client.http.Urls;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddSource;
@@ -41,14 +50,14 @@ final class HttpTransport implements AutoCloseable {
     private static final int EXPECTATION_FAILED = 417;
 
     private final ClientSettings settings;
-    private final Transport sockets;
+    private final SocketConnector sockets;
     private final Offsets offsets = new Offsets();
     private final Map<String, String> headers = new LinkedHashMap<>();
-    private final Connections connections = new Connections();
+    private final ConnectionPool connections = new ConnectionPool();
 
     HttpTransport(ClientSettings settings) {
         this.settings = settings;
-        this.sockets = new SocketTransport(settings, settings.https());
+        this.sockets = sockets(settings.https());
         headers.put("User-Agent", "pinion-client");
         headers.put("Accept", "application/json");
         headers.put(StreamEnd.HEADER, StreamEnd.RECORD);
@@ -59,6 +68,11 @@ final class HttpTransport implements AutoCloseable {
                     "Basic " + Base64.getEncoder().encodeToString(full.getBytes(StandardCharsets.UTF_8)));
         });
         settings.token().ifPresent(token -> headers.put("Authorization", "Bearer " + token));
+    }
+
+    private SocketConnector sockets(boolean https) {
+        return new SocketConnector(
+                https, settings.checkCertificate(), settings.tls().orElse(null), settings.proxies()::of);
     }
 
     /** What follows the head of a request. */
@@ -106,6 +120,11 @@ final class HttpTransport implements AutoCloseable {
         return new LineText(exchange("GET", target, null));
     }
 
+    /** The body of a response as it arrives. */
+    InputStream body(String method, String target) {
+        return new ResponseBody(exchange(method, target, null));
+    }
+
     /** A document that is one array. */
     <T> List<T> array(String target, DocumentCursor.Reader<List<T>> reader) {
         try (HttpExchange exchange = exchange("GET", target, null)) {
@@ -132,7 +151,7 @@ final class HttpTransport implements AutoCloseable {
     }
 
     /** A request whose body is sent while rows of the answer are read. */
-    <T> DocumentCursor<T> upload(String target, Sending body, Executor sender, DocumentCursor.Reader<T> reader) {
+    <T> DocumentCursor<T> upload(String target, StreamedBody body, Executor sender, DocumentCursor.Reader<T> reader) {
         // an idle connection may turn out to be closed when a part of the source is gone already
         connections.dropIdle();
         Map<String, String> head = body.headers(headers);
@@ -234,8 +253,7 @@ final class HttpTransport implements AutoCloseable {
 
     /** Asks a server that only another one named. */
     private HttpExchange away(Redirect to, String method, Map<String, String> head, Body body) throws IOException {
-        Transport.Channel channel =
-                new SocketTransport(settings, to.https()).open(to.address(), settings.connectTimeout());
+        Link channel = sockets(to.https()).open(to.address(), settings.connectTimeout());
         HttpConnection connection = new HttpConnection(channel, true, "");
         connections.takeIn(connection);
         return ask(connection, method, to.target(), head, body);
@@ -280,7 +298,7 @@ final class HttpTransport implements AutoCloseable {
     }
 
     private HttpConnection connect(Multiaddr endpoint) throws IOException {
-        Transport transport = sockets;
+        Transport transport = null;
         for (Transport other : settings.transports()) {
             transport = other.takes(endpoint) ? other : transport;
         }
@@ -288,8 +306,11 @@ final class HttpTransport implements AutoCloseable {
         if (!settings.timeout().isZero()) {
             millis = Math.max(1, Math.min(millis, settings.timeout().toMillis()));
         }
-        HttpConnection connection =
-                new HttpConnection(transport.open(endpoint, Duration.ofMillis(millis)), false, PathPrefix.of(endpoint));
+        Duration timeout = Duration.ofMillis(millis);
+        Link link = transport == null
+                ? sockets.open(endpoint, timeout)
+                : new ChannelLink(transport.open(endpoint, timeout));
+        HttpConnection connection = new HttpConnection(link, false, PathPrefix.of(endpoint));
         connections.takeIn(connection);
         return connection;
     }

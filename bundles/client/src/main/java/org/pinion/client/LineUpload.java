@@ -21,13 +21,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.http.ChunkedOutput;
+import org.pinion.client.http.StreamedBody;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.flow.Cursor;
 
 /** Sends items as lines of JSON, and closes them. */
-final class LineUpload<T> extends Sending {
+final class LineUpload<T> extends StreamedBody {
     private static final JsonFactory JSON = new JsonFactory();
     /** What is collected before it is sent; answers come for what was sent. */
     private static final int LINES = 512;
@@ -47,7 +49,7 @@ final class LineUpload<T> extends Sending {
     }
 
     @Override
-    void write(ChunkedOutput out) throws IOException {
+    protected void write(ChunkedOutput out) throws IOException {
         try (items) {
             int lines = 0;
             for (byte[] line = line(); line != null; line = line()) {

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.pinion.client.http.NoProxy;
+import org.pinion.client.http.ProxyServer;
 
 /**
  * Which HTTP proxy a connection goes through, by the environment's variables as programs written in Go read them:
@@ -33,16 +35,6 @@ public final class Proxies {
     private final String http;
     private final String https;
     private final List<NoProxy> direct = new ArrayList<>();
-
-    /**
-     * One proxy.
-     *
-     * @param scheme {@code http}, {@code https} or {@code socks5}
-     * @param host name or address, without brackets
-     * @param port its port
-     * @param user {@code user:password}; empty = none
-     */
-    record Proxy(String scheme, String host, int port, String user) {}
 
     private Proxies(String http, String https, String none) {
         this.http = http;
@@ -71,7 +63,7 @@ public final class Proxies {
      * @param host name or address, without brackets
      * @throws IllegalArgumentException if the variable does not name a proxy; without its text, which may hold a password
      */
-    Optional<Proxy> of(boolean secure, String host, int port) {
+    Optional<ProxyServer> of(boolean secure, String host, int port) {
         String text = secure ? https : http;
         String name = host.toLowerCase(Locale.ROOT);
         boolean isDirect = text.isEmpty()
@@ -81,7 +73,7 @@ public final class Proxies {
         return isDirect ? Optional.empty() : Optional.of(parse(text, secure ? "HTTPS_PROXY" : "HTTP_PROXY"));
     }
 
-    private static Proxy parse(String text, String variable) {
+    private static ProxyServer parse(String text, String variable) {
         try {
             URI uri = new URI(text.contains("://") ? text : "http://" + text);
             String scheme = uri.getScheme().toLowerCase(Locale.ROOT).replace("socks5h", "socks5");
@@ -90,7 +82,7 @@ public final class Proxies {
                 int usual = scheme.equals("http") ? 80 : scheme.equals("https") ? 443 : 1080;
                 String user = uri.getUserInfo() == null ? "" : uri.getUserInfo();
                 String plain = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-                return new Proxy(scheme, plain, uri.getPort() < 0 ? usual : uri.getPort(), user);
+                return new ProxyServer(scheme, plain, uri.getPort() < 0 ? usual : uri.getPort(), user);
             }
         } catch (URISyntaxException e) {
             // told below, without the text

@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.http.ChunkedOutput;
+import org.pinion.client.http.StreamedBody;
 import org.pinion.spi.adder.AddSource;
 
 /** Sends files and folders as a chunked multipart body, in the form of the reference's client. */
-final class Upload extends Sending {
+final class Upload extends StreamedBody {
     private final AddSource source;
     private final String boundary;
 
@@ -35,7 +37,7 @@ final class Upload extends Sending {
     }
 
     @Override
-    void write(ChunkedOutput out) throws IOException {
+    protected void write(ChunkedOutput out) throws IOException {
         for (AddSource.Entry entry = next(); entry != null; entry = next()) {
             out.text(head(entry));
             copy(entry.content(), out);

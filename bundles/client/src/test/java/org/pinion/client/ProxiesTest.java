@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.client.http.ProxyServer;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 class ProxiesTest {
@@ -61,8 +62,8 @@ class ProxiesTest {
     void proxiesAreReadWithSchemePortAndUser() {
         Proxies proxies =
                 Proxies.of(Map.of("http_proxy", "socks5://s", "HTTPS_PROXY", "https://me:word@[fd00::2]:8443"));
-        assertThat(proxies.of(false, "a", 1)).contains(new Proxies.Proxy("socks5", "s", 1080, ""));
-        assertThat(proxies.of(true, "a", 1)).contains(new Proxies.Proxy("https", "fd00::2", 8443, "me:word"));
+        assertThat(proxies.of(false, "a", 1)).contains(new ProxyServer("socks5", "s", 1080, ""));
+        assertThat(proxies.of(true, "a", 1)).contains(new ProxyServer("https", "fd00::2", 8443, "me:word"));
         for (String wrong : List.of("ftp://x", "http://me:hush@", "http://me:hush@a b")) {
             assertThatThrownBy(() -> Proxies.of(Map.of("HTTP_PROXY", wrong)).of(false, "a", 1))
                     .hasMessageContaining("HTTP_PROXY")

@@ -39,9 +39,16 @@ class CodeRulesTest {
 
     private final JavaClasses code = Bundles.code();
 
+    /** The exceptions poll another process, on the thread of a command or of the client's caller. */
     @Test
     void nobodySleeps() {
-        noClasses().should().callMethodWhere(call("java.lang.Thread", "sleep")).check(code);
+        noClasses()
+                .that()
+                .haveNameNotMatching(
+                        "org\\.pinion\\.(cli\\.follow\\.Pause|client\\.(AddConfirmation|command\\.Invocation))")
+                .should()
+                .callMethodWhere(call("java.lang.Thread", "sleep"))
+                .check(code);
     }
 
     /** Libraries that have threads, Netty and Jetty, make theirs themselves. */

@@ -13,8 +13,6 @@
  */
 package org.pinion.cli.follow;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.pinion.cli.launcher.CommandFailed;
 
 /** The pause between two attempts of a command that polls another process. */
@@ -22,14 +20,14 @@ final class Pause {
     private Pause() {}
 
     /**
-     * Blocks for that long.
+     * Sleeps on the program's main thread. The other process sends no notification that could be awaited instead.
      *
      * @param awaited named in the error
      * @throws CommandFailed if the thread is interrupted
      */
     static void of(long millis, Object awaited) {
         try {
-            new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+            Thread.sleep(millis);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new CommandFailed("waiting for " + awaited + ": stopped", stopped);

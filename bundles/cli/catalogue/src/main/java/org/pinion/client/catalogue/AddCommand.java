@@ -1,0 +1,247 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.ApiException;
+import org.pinion.client.Download;
+import org.pinion.client.add.AddFlags;
+import org.pinion.client.catalogue.Command.Argument;
+import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.command.Option;
+import org.pinion.client.pin.PinFlags;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.adder.AddOutput.Added;
+import org.pinion.spi.adder.AddParams;
+
+/** {@code add}: sends files while it prints what was added. */
+final class AddCommand {
+    private static final String ABOUT = """
+            Adds files, folders and what is behind http and https URLs; the contacted peer makes the blocks and gives them to \
+            the peers that shall pin them. The CIDs are those of ipfs add with the same options. Several paths are put into \
+            one folder. In the shell of a peer, files are those of its machine, read with its rights.
+
+            With --format car a CAR file with a single root is imported, and options about blocks have no effect.
+
+            With --local the blocks go to the contacted peer, which is faster; the others fetch them when they pin.
+
+            A replication factor of -1 means every peer, 0 the cluster's default.
+            """;
+
+    private final CommandRun call;
+    private final CommandRun.Surroundings around;
+    private final boolean quiet;
+    private final boolean quieter;
+    private final boolean stream;
+    private final List<Added> collected = new ArrayList<>();
+    private @Nullable UploadProgress progress;
+    private @Nullable Added last;
+
+    private AddCommand(CommandRun call) {
+        this.call = call;
+        this.around = call.surroundings();
+        this.quiet = call.flag("quiet");
+        this.quieter = call.flag("quieter");
+        this.stream = !call.flag("no-stream");
+    }
+
+    static Command<CommandRun> command() {
+        List<Option> options = new ArrayList<>();
+        options.addAll(AddFlags.scope());
+        options.add(Option.flag("print everything at the end", "no-stream"));
+        options.add(Option.flag("show the progress even when the output is no terminal", "progress", "p"));
+        options.add(Option.flag("send blocks to the contacted peer only", "local"));
+        options.addAll(PinFlags.description("peers to prefer, with commas"));
+        options.addAll(PinFlags.replication());
+        options.addAll(AddFlags.blocks());
+        options.add(Option.flag("put small blocks into their CIDs", "inline"));
+        options.add(Option.number("32", "longest block for inline, in bytes", "inline-limit"));
+        options.addAll(AddFlags.shards());
+        options.add(Option.flag("refer to URLs instead of copying", "nocopy"));
+        return new Command<>(
+                "add",
+                List.of(new Argument("path", true, true, Source.FILE)),
+                "Add files and folders and pin them; - is standard input",
+                ABOUT,
+                List.of(
+                        Example.of("{} -r --name photos --rmin 2 --rmax 3 photos/", "adds files, folders, URLs"),
+                        Example.of("{} --format car -Q site.car", "imports a CAR file, prints the root only"),
+                        Example.of(
+                                "{} --profile unixfs-v1-2025 site.html",
+                                "the CIDs that Kubo makes with this import profile"),
+                        Example.outside("tar c . | {} --expire-in 72h -", "standard input, in a pin with an end")),
+                options,
+                call -> new AddCommand(call).run());
+    }
+
+    private void run() throws IOException {
+        List<String> paths = call.arguments();
+        if (paths.isEmpty()) {
+            throw call.wrong("", "need at least one path");
+        }
+        AddParams params = AddFlags.read(call, PinFlags.read(call, this::peer), paths.size() > 1);
+        check(params);
+        paths.forEach(path -> check(path, params));
+        try (FileSource source = new FileSource(paths, params.hidden(), around)) {
+            boolean shown = call.flag("progress") || (around.shown() && !quiet && !quieter);
+            long total = shown ? FileSource.totalBytes(paths, params.hidden()) : -1;
+            progress = shown ? new UploadProgress(around.progress(), source::bytesRead, total, System::nanoTime) : null;
+            send(source, params);
+        }
+        Added root = last;
+        if (call.flag("wait") && !params.noPin() && root != null && root.cid() != null) {
+            StatusWait.until(call, root.cid(), TrackerStatus.PINNED, fewest(root.cid(), params));
+        }
+    }
+
+    private void send(FileSource source, AddParams params) throws IOException {
+        boolean complete = false;
+        try {
+            call.adder().add(new ObservedSource(source, this::tick), params, this::added);
+            complete = true;
+        } catch (DownloadException e) {
+            // as the reference: a source on the network counts as a failed call
+            throw new ApiException(String.valueOf(e.getMessage()), e);
+        } finally {
+            if (progress != null) {
+                progress.clear();
+            }
+            // before an error, what came is shown too, unless its last CID would be taken for the root
+            if (complete || !quieter) {
+                finish();
+            }
+        }
+    }
+
+    private void tick() {
+        call.unlessInterrupted(this);
+        if (progress != null) {
+            progress.tick();
+        }
+    }
+
+    private void added(Added line) {
+        if (line.cid() == null) {
+            return;
+        }
+        last = line;
+        if (quieter) {
+            return;
+        }
+        if (!stream) {
+            collected.add(line);
+        } else {
+            if (progress != null) {
+                progress.clear();
+            }
+            call.print(one(line));
+            call.output().flush();
+        }
+    }
+
+    private String one(Added line) {
+        if (call.encoding().isJson()) {
+            return call.json().added(line);
+        }
+        return quiet || quieter ? line.cid() + "\n" : "added " + line.cid() + " " + line.name() + "\n";
+    }
+
+    private void finish() {
+        Added end = last;
+        if (stream) {
+            if (quieter && end != null) {
+                call.print(one(end));
+            }
+            return;
+        }
+        List<Added> shown = quieter ? (end == null ? List.of() : List.of(end)) : collected;
+        if (call.encoding().isJson()) {
+            call.print(call.json().allAdded(shown));
+        } else {
+            shown.forEach(line -> call.print(one(line)));
+        }
+    }
+
+    /** The reference leaves out what is no peer's id. */
+    private @Nullable PeerId peer(String text) {
+        try {
+            return call.peer(text, "decoding allocations");
+        } catch (RuntimeException unknown) {
+            if (call.isLenient()) {
+                return null;
+            }
+            throw unknown;
+        }
+    }
+
+    /** Refuses before anything is sent. */
+    private void check(AddParams params) {
+        if (params.format().equals("car") && params.wrap()) {
+            throw call.wrong("", "a CAR file cannot be wrapped, nor added with other paths");
+        }
+        if (!call.isLenient()) {
+            known("format", List.of("unixfs", "car"));
+            known("layout", List.of("", "balanced", "trickle"));
+        }
+    }
+
+    private void known(String option, List<String> words) {
+        if (!words.contains(call.option(option))) {
+            throw call.unusable(option, "\"" + call.option(option) + "\" is none of " + String.join(", ", words));
+        }
+    }
+
+    private void check(String path, AddParams params) {
+        if (path.equals("-")) {
+            if (around.input() == null) {
+                throw call.wrong("", "nothing is piped into this command, so - cannot be added");
+            }
+            return;
+        }
+        if (Download.isUrl(path)) {
+            return;
+        }
+        Path file = Path.of(path);
+        if (params.noCopy()) {
+            throw call.wrong("", "nocopy works with URLs only: " + path);
+        }
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw call.failed("", path + ": no such file or directory" + around.where());
+        }
+        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !call.flag("recursive")) {
+            throw call.wrong("", path + " is a directory, use -r to add it with what is in it");
+        }
+        if (!Files.isReadable(file) && !Files.isSymbolicLink(file)) {
+            throw call.failed("", path + ": permission denied" + around.where());
+        }
+    }
+
+    /** How many copies the pin must have, as the cluster filled it in. */
+    private int fewest(Cid cid, AddParams params) {
+        try {
+            return call.pins().allocation(cid).options().replicationMin();
+        } catch (ApiException | ClusterException notPinned) {
+            return params.pin().replicationMin();
+        }
+    }
+}

@@ -1,0 +1,245 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import org.pinion.client.TableRows;
+import org.pinion.client.catalogue.Command.Argument;
+import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.command.Option;
+import org.pinion.client.pin.AwaitedStatus;
+import org.pinion.client.pin.PinFlags;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinQuery;
+
+/** The pin set. */
+final class PinCommands {
+    private static final List<String> TYPES = List.of("all", "clusterdag-pin", "meta-pin", "pin", "shard-pin");
+
+    private PinCommands() {}
+
+    static List<Command<CommandRun>> all() {
+        return List.of(add(), remove(), update(), list());
+    }
+
+    private static Command<CommandRun> add() {
+        List<Option> options = new ArrayList<>();
+        options.add(Option.number("0", "sets both replication factors when not 0", "replication", "r"));
+        options.addAll(PinFlags.replication());
+        options.addAll(PinFlags.description("peers to prefer, with commas"));
+        options.add(Option.text("recursive", "recursive or direct", "mode").such(List.of("direct", "recursive")));
+        options.addAll(AwaitedStatus.options());
+        return new Command<>(
+                "pin add",
+                List.of(Argument.some("CID|Path", Source.CID)),
+                "Pin content on the cluster",
+                """
+                Puts an item into the shared pin set: peers are chosen, and their IPFS nodes fetch and pin it. A path that \
+                begins with /ipfs/, /ipns/ or /ipld/ is resolved first. Of several, one that is malformed is an error before the \
+                first is pinned. Prints the status one second later.
+
+                A replication factor of -1 means every peer, 0 the cluster's default. Peers in --allocations come first; the \
+                factors hold all the same.
+                """,
+                List.of(
+                        Example.of("{} --wait --wait-timeout 5m bafy…", "pins, and waits until it is done"),
+                        Example.of(
+                                "{} --mode direct --metadata kind=index /ipfs/bafy…/index.html",
+                                "a path, directly, with metadata")),
+                options,
+                PinCommands::add);
+    }
+
+    private static void add(CommandRun call) {
+        List<String> paths = paths(call);
+        PinOptions.Builder options = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
+                .mode(PinMode.ofText(call.option("mode")));
+        int both = call.number("replication");
+        if (both != 0) {
+            options.replication(both, both);
+        }
+        PinOptions wishes = options.build();
+        each(call, paths, path -> call.pins().pin(path, wishes), TrackerStatus.PINNED);
+    }
+
+    /** All of them are looked at before the first is changed. */
+    private static List<String> paths(CommandRun call) {
+        List<String> words = call.arguments().isEmpty() ? List.of("") : call.arguments();
+        return words.stream().map(word -> path(call, word)).toList();
+    }
+
+    private static void each(CommandRun call, List<String> paths, Function<String, Pin> change, TrackerStatus target) {
+        List<Pin> done = new ArrayList<>();
+        try {
+            paths.forEach(path -> done.add(change.apply(path)));
+        } catch (RuntimeException e) {
+            done.forEach(pin -> print(call, pin, target == TrackerStatus.PINNED)); // these are changed
+            throw e;
+        }
+        StatusWait.finish(call, done, target);
+    }
+
+    private static Command<CommandRun> remove() {
+        return new Command<>(
+                "pin rm",
+                List.of(Argument.some("CID|Path", Source.CID)),
+                "Unpin content",
+                """
+                Takes an item out of the shared pin set, at once; the IPFS nodes unpin it after that. Prints the status one \
+                second later.
+                """,
+                List.of(Example.of("{} bafy…", "unpins")),
+                AwaitedStatus.options(),
+                call -> each(call, paths(call), path -> call.pins().unpin(path), TrackerStatus.UNPINNED));
+    }
+
+    private static Command<CommandRun> update() {
+        List<Option> options = new ArrayList<>();
+        options.add(Option.text("", "name of the new pin", "name", "n"));
+        options.add(Option.text("", "end of the pin as a duration from now", "expire-in"));
+        options.addAll(AwaitedStatus.options());
+        return new Command<>(
+                "pin update",
+                List.of(Argument.one("existing-CID", Source.CID), Argument.one("new-CID|Path", Source.NONE)),
+                "Pin content with the options of an existing pin",
+                """
+                The new pin gets all options of the existing one and goes to the same peers, whose IPFS nodes fetch only what \
+                differs. The existing pin stays; pin rm removes it.
+                """,
+                List.of(Example.of("{} bafyOLD bafyNEW", "a new pin with the options and peers of an old one")),
+                options,
+                PinCommands::update);
+    }
+
+    private static void update(CommandRun call) {
+        Cid from = call.cid(0);
+        String to = path(call, call.argument(1));
+        PinOptions.Builder options =
+                PinOptions.builder().name(call.option("name")).pinUpdate(from);
+        PinFlags.expiry(call, options);
+        StatusWait.finish(call, List.of(call.pins().pin(to, options.build())), TrackerStatus.PINNED);
+    }
+
+    private static Command<CommandRun> list() {
+        List<Option> options = new ArrayList<>();
+        options.add(Option.text("all", "comma list of: all, pin, meta-pin, clusterdag-pin, shard-pin", "filter")
+                .such(TYPES));
+        options.add(named());
+        options.addAll(Listing.options("added", "cid", "expires", "name", "type"));
+        return new Command<>(
+                "pin ls",
+                List.of(Argument.perhaps("CID", Source.CID)),
+                "List the pin set, or one pin",
+                """
+                What the cluster shall keep, and on which peers; status tells what they do about it. Filter and name count only \
+                without a CID: pin (normal pins), meta-pin (sharded ones), clusterdag-pin and shard-pin (their parts).
+                """,
+                List.of(
+                        Example.of("{} --filter pin --sort added --reverse", "the pin set, or one pin"),
+                        Example.of("{} --name photos", "the pins of that name")),
+                options,
+                PinCommands::list);
+    }
+
+    /** The option of lists that can be had for one name. */
+    static Option named() {
+        return Option.text("", "pins with this name only", "name", "n");
+    }
+
+    private static void list(CommandRun call) {
+        if (!call.argument(0).isEmpty()) {
+            listing(call).show(call, call.pins().allocation(call.cid(0)));
+            return;
+        }
+        Set<PinType> types = types(call);
+        if (call.given("name")) {
+            PinQuery query = PinQuery.ALL.withName(call.option("name")).withTypes(types);
+            // a peer of the reference gives all
+            Cursor<Pin> found = call.pins().allocations(query).filter(query::matches);
+            listing(call).showAll(call, found);
+        } else {
+            StringJoiner words = new StringJoiner(",");
+            types.forEach(type -> words.add(type.text()));
+            listing(call).showAll(call, call.pins().allocations(types.isEmpty() ? "all" : words.toString()));
+        }
+    }
+
+    /** The types that the filter lets pass; empty = all. */
+    private static Set<PinType> types(CommandRun call) {
+        Set<PinType> types = EnumSet.noneOf(PinType.class);
+        boolean all = false;
+        for (String word : call.option("filter").split(",")) {
+            PinType type = PinType.ofText(word.strip());
+            if (word.isBlank() || word.strip().equals("all")) {
+                all = true;
+            } else if (type != PinType.BAD) {
+                types.add(type);
+            } else if (!call.isLenient()) {
+                throw call.unusable("filter", "no type \"" + word + "\"; there are " + String.join(", ", TYPES));
+            }
+        }
+        return all ? Set.of() : types;
+    }
+
+    private static Listing<Pin> listing(CommandRun call) {
+        return new Listing<>(
+                call.text()::pin,
+                call.json()::pin,
+                call.json()::oldPin,
+                TableRows.PIN,
+                TableRows::pin,
+                Map.of(
+                        "cid", pin -> pin.cid().toString(),
+                        "name", pin -> pin.options().name(),
+                        "type", pin -> pin.type().text(),
+                        "added", pin -> TableRows.time(pin.timestamp()),
+                        "expires", pin -> TableRows.time(pin.options().expireAt())));
+    }
+
+    /** Prints a pin that was changed, which as JSON lacks what only a stored one has. */
+    static void print(CommandRun call, Pin pin, boolean submitted) {
+        boolean special = submitted && call.encoding() == Encoding.JSON;
+        call.print(special ? call.json().submitted(pin) : listing(call).form(call, pin));
+    }
+
+    /** A path with its name space; a bare CID gets {@code /ipfs/}. */
+    private static String path(CommandRun call, String argument) {
+        boolean named = argument.startsWith("/ipfs/") || argument.startsWith("/ipns/") || argument.startsWith("/ipld/");
+        String path = named ? argument : "/ipfs/" + argument;
+        String[] segments = path.split("/", -1);
+        if (segments[2].isEmpty()) {
+            throw call.wrong("parsing path", "neither a CID nor a path: \"" + argument + "\"");
+        }
+        if (!path.startsWith("/ipns/")) {
+            try {
+                Cid.parse(segments[2]);
+            } catch (IllegalArgumentException e) {
+                throw call.wrong("parsing path", e.getMessage());
+            }
+        }
+        return path;
+    }
+}

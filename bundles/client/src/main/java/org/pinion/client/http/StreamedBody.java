@@ -1,0 +1,101 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.http;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a request, from a source that can be read only once. {@link #run} is for the sender's thread; the other
+ * methods are for the thread that reads the response.
+ */
+public abstract class StreamedBody {
+    private final String contentType;
+    private boolean started;
+    private volatile @Nullable IOException failure;
+
+    protected StreamedBody(String contentType) {
+        this.contentType = contentType;
+    }
+
+    /** Separates failures of the source from those of the connection. */
+    public static final class SourceFailure extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public SourceFailure(IOException reason) {
+            super(reason);
+        }
+
+        private IOException reason() {
+            return getCause() instanceof IOException reason ? reason : this;
+        }
+    }
+
+    /** Writes the whole body; throws {@link SourceFailure} when the source cannot be read. */
+    protected abstract void write(ChunkedOutput out) throws IOException;
+
+    /** Adds what announces the body to the headers that every request has. */
+    public final Map<String, String> headers(Map<String, String> common) {
+        Map<String, String> all = new LinkedHashMap<>(common);
+        all.put("Content-Type", contentType);
+        all.put("Transfer-Encoding", "chunked");
+        // a source that can be read only once must not be consumed by a request that is refused or redirected
+        all.put("Expect", "100-continue");
+        return all;
+    }
+
+    /** Takes the source; false = it was taken before. */
+    public final boolean start() {
+        boolean first = !started;
+        started = true;
+        return first;
+    }
+
+    /** Sends everything; a source that fails ends the connection. */
+    public final void run(HttpConnection connection) {
+        ChunkedOutput out = new ChunkedOutput(connection.out());
+        try {
+            write(out);
+            out.end();
+        } catch (SourceFailure e) {
+            failure = e.reason();
+            connection.close();
+        } catch (IOException serverEnded) {
+            // the server answers before it closes: the reader will see why
+            return;
+        }
+    }
+
+    /** Why the source could not be read; null = it could. */
+    public final @Nullable IOException failure() {
+        return failure;
+    }
+
+    /** Sends a stream to its end. */
+    protected static void copy(InputStream content, ChunkedOutput out) throws IOException {
+        while (true) {
+            out.makeRoom();
+            try {
+                if (!out.read(content)) {
+                    return;
+                }
+            } catch (IOException e) {
+                throw new SourceFailure(e);
+            }
+        }
+    }
+}
