@@ -25,6 +25,9 @@ import org.pinion.ipld.multiformats.Varint;
 
 /** Writes a CAR of version 1; used by one thread, blocks as the stream does. Blocks are written as often as they come. */
 public final class CarWriter implements Closeable {
+    /** The length of a section and only the first of its bytes. */
+    private static final byte[] TRUNCATED_SECTION = {0x7f, 0x01};
+
     private final OutputStream out;
 
     /** Writes the header. The stream should be buffered. */
@@ -41,6 +44,21 @@ public final class CarWriter implements Closeable {
         Varint.write((long) cid.length + block.data().length, out);
         out.write(cid);
         out.write(block.data());
+    }
+
+    /**
+     * Ends a failed archive inside a section, because a CAR that stops between two sections looks complete.
+     *
+     * @param failure why the archive is incomplete; a failure of this write is added to it as suppressed
+     */
+    public void abort(Exception failure) {
+        try {
+            out.write(TRUNCATED_SECTION);
+        } catch (IOException | RuntimeException unwritable) {
+            if (!unwritable.equals(failure)) {
+                failure.addSuppressed(unwritable);
+            }
+        }
     }
 
     /** Closes the stream. */

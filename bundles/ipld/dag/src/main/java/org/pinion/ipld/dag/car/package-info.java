@@ -13,7 +13,7 @@
  */
 /** CAR archives, version 1: blocks in a stream. No I/O but that of the streams it is given. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.ipld.dag.car;
 

@@ -20,7 +20,25 @@ import org.pinion.ipld.multiformats.Cid;
 public final class NoSuchEntryException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    NoSuchEntryException(String name, Cid under) {
+    private final String name;
+    private final boolean lastKey;
+
+    NoSuchEntryException(String name, Cid under, boolean lastKey) {
         super("no link named \"" + name + "\" under " + under);
+        this.name = name;
+        this.lastKey = lastKey;
+    }
+
+    /** The name that does not exist. */
+    public String name() {
+        return name;
+    }
+
+    /**
+     * Whether the name is the last of its path and was looked up in a value, other than among the fields of dag-pb. Kubo's
+     * RPC API reports this case as "key not found".
+     */
+    public boolean isLastKey() {
+        return lastKey;
     }
 }

@@ -15,17 +15,14 @@ package org.pinion.ipld.dag.unixfs;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
-import org.pinion.ipld.dag.CodecRegistry;
-import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.PbLink;
-import org.pinion.ipld.dag.PbNode;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -33,6 +30,8 @@ import org.pinion.ipld.multiformats.Cid;
  * {@link IOException}s that name the block. It trusts the source for the hashes of blocks.
  */
 public final class UnixFsReader {
+    private static final int COPY_BYTES = 64 << 10;
+
     private final NodeReader nodes;
 
     public UnixFsReader(BlockSource source) {
@@ -81,6 +80,39 @@ public final class UnixFsReader {
             throw new IllegalArgumentException("offset must not be negative: " + offsetBytes);
         }
         return new FileStream(nodes, nodes.node(file), offsetBytes);
+    }
+
+    /**
+     * Copies a range of a file to a stream, which stays open.
+     *
+     * @throws IOException also if the file ends before the range does
+     */
+    public void copy(Cid file, long offsetBytes, long lengthBytes, OutputStream out) throws IOException {
+        if (lengthBytes <= 0) {
+            return;
+        }
+        byte[] buffer = new byte[COPY_BYTES];
+        long left = lengthBytes;
+        try (InputStream in = open(file, offsetBytes)) {
+            while (left > 0) {
+                int size = in.read(buffer, 0, (int) Math.min(buffer.length, left));
+                if (size < 0) {
+                    throw new IOException("file " + file + " ends " + left + " bytes too early");
+                }
+                out.write(buffer, 0, size);
+                left -= size;
+            }
+        }
+    }
+
+    /** Returns the target of a symbolic link as it is stored, which need not be UTF-8 and may be empty. */
+    public byte[] symlinkBytes(Cid link) throws IOException {
+        UnixFsNode message = nodes.node(link).message();
+        if (message.type() != UnixFsType.SYMLINK) {
+            throw new IOException(link + " is not a symbolic link: " + message.type());
+        }
+        byte[] target = message.data();
+        return target == null ? new byte[0] : target;
     }
 
     /** Returns the target of a symbolic link. */
@@ -148,71 +180,6 @@ public final class UnixFsReader {
     }
 
     private Cid resolve(Cid root, String path, boolean unixFs) throws IOException {
-        List<String> names = new ArrayList<>();
-        for (String name : path.split("/", -1)) {
-            if (!name.isEmpty()) {
-                names.add(name);
-            }
-        }
-        Cid at = root;
-        for (int i = 0; i < names.size(); ) {
-            if (!unixFs || (at.codec() != Cid.DAG_PB && at.codec() != Cid.RAW)) {
-                Inside inside = insideBlock(at, names, i);
-                at = inside.target();
-                i = inside.next();
-            } else {
-                at = child(at, names.get(i));
-                i++;
-            }
-        }
-        return at;
-    }
-
-    private Cid child(Cid parent, String name) throws IOException {
-        if (parent.codec() == Cid.RAW) {
-            throw new NoSuchEntryException(name, parent);
-        }
-        byte[] encoded = nodes.bytes(parent);
-        PbNode node = NodeReader.dagPb(parent, encoded);
-        UnixFsNode message = NodeReader.messageOf(node);
-        if (message != null && message.type() == UnixFsType.HAMT_SHARD) {
-            NodeReader.Node shard = new NodeReader.Node(parent, message, node.links(), encoded.length);
-            Optional<Cid> found = new HamtReader(nodes).find(shard, name);
-            return found.orElseThrow(() -> new NoSuchEntryException(name, parent));
-        }
-        for (PbLink link : node.links()) {
-            if (link.name().equals(name)) {
-                return link.cid();
-            }
-        }
-        throw new NoSuchEntryException(name, parent);
-    }
-
-    private record Inside(Cid target, int next) {}
-
-    /** Goes on inside one block until a link leads out of it. */
-    private Inside insideBlock(Cid block, List<String> names, int from) throws IOException {
-        Object value;
-        try {
-            value = CodecRegistry.require(block.codec()).decode(nodes.bytes(block));
-        } catch (IllegalArgumentException e) {
-            throw new IOException("block " + block + ": " + e.getMessage(), e);
-        }
-        int next = from;
-        while (!(value instanceof Cid)) {
-            if (next >= names.size()) {
-                throw new IOException("the path ends inside the block " + block + ", not at a link");
-            }
-            value = field(value, names.get(next), block);
-            next++;
-        }
-        return new Inside((Cid) value, next);
-    }
-
-    private static @Nullable Object field(@Nullable Object value, String name, Cid block) throws IOException {
-        if (!DataModel.has(value, name)) {
-            throw new NoSuchEntryException(name, block);
-        }
-        return DataModel.get(value, name);
+        return PathResolver.linkTarget(new PathResolver(nodes::bytes).resolve(root, IpfsPath.split(path), unixFs));
     }
 }
