@@ -29,7 +29,7 @@ quick_compiler() {
     )
     for methods in 'com.sun.crypto.provider.*::*' 'sun.security.provider.*::*' 'sun.security.util.math.*::*' \
         'org.bouncycastle.*::*' 'org.pinion.ipld.multiformats.BitBase::*' '*Chunker::*' '*MultipartReader::search' \
-        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' '*.JsonBuffer::*'; do
+        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' '*.JsonBuffer::*' 'org.pinion.json.*::*'; do
         compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000")
     done
     # These make lambdas, and copy lists and buffers. Inlined by the quick compiler, each would be a call into the virtual machine.

@@ -21,6 +21,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pinion.json.Rfc3339;
 
 /** Times and durations in the text forms of the reference's language. Pure. */
 public final class GoTime {
@@ -35,40 +36,19 @@ public final class GoTime {
 
     /** RFC 3339 with up to nine fractional digits, trailing zeros removed. */
     public static String format(Instant when, ZoneOffset offset) {
-        LocalDateTime time = LocalDateTime.ofEpochSecond(when.getEpochSecond(), when.getNano(), offset);
-        StringBuilder out = new StringBuilder(35);
-        date(out, time, 'T');
-        int nanos = time.getNano();
-        if (nanos != 0) {
-            int digits = 9;
-            while (nanos % 10 == 0) {
-                nanos /= 10;
-                digits--;
-            }
-            padded(out.append('.'), nanos, digits);
-        }
-        int minutes = offset.getTotalSeconds() / 60;
-        if (minutes == 0) {
-            return out.append('Z').toString();
-        }
-        padded(out.append(minutes < 0 ? '-' : '+'), Math.abs(minutes) / 60, 2);
-        return padded(out.append(':'), Math.abs(minutes) % 60, 2).toString();
+        return Rfc3339.format(when, offset);
     }
 
     /** {@code YYYY-MM-DD hh:mm:ss}. */
     static String plain(Instant when, ZoneOffset offset) {
         StringBuilder out = new StringBuilder(19);
-        date(out, LocalDateTime.ofEpochSecond(when.getEpochSecond(), when.getNano(), offset), ' ');
-        return out.toString();
-    }
-
-    private static void date(StringBuilder out, LocalDateTime time, char separator) {
+        LocalDateTime time = LocalDateTime.ofEpochSecond(when.getEpochSecond(), 0, offset);
         padded(out, time.getYear(), 4).append('-');
         padded(out, time.getMonthValue(), 2).append('-');
-        padded(out, time.getDayOfMonth(), 2).append(separator);
+        padded(out, time.getDayOfMonth(), 2).append(' ');
         padded(out, time.getHour(), 2).append(':');
         padded(out, time.getMinute(), 2).append(':');
-        padded(out, time.getSecond(), 2);
+        return padded(out, time.getSecond(), 2).toString();
     }
 
     private static StringBuilder padded(StringBuilder out, int value, int digits) {

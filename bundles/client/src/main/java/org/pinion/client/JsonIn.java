@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PinJsonReader;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
 
 /**
  * Pulls values of the API's types out of JSON. Keys are compared without case and unknown ones are skipped, as in the
@@ -49,6 +52,7 @@ final class JsonIn {
     private final Limit limit;
     private final JsonParser parser;
     private final Offsets offsets;
+    private final PinJsonReader pins;
     // lists repeat the same few peers and addresses in every row
     private final Map<String, PeerId> peers = new HashMap<>();
     private final Map<String, Multiaddr> addresses = new HashMap<>();
@@ -57,6 +61,7 @@ final class JsonIn {
         this.limit = new Limit(in);
         this.parser = JSON.createParser(limit);
         this.offsets = offsets;
+        this.pins = new PinJsonReader(PinType.DATA, -1, offsets::saw);
     }
 
     /** Bounds what one document may take, as it is built up in memory. */
@@ -172,6 +177,14 @@ final class JsonIn {
 
     boolean bool() {
         return parser.currentToken() == JsonToken.VALUE_TRUE;
+    }
+
+    Pin pin() throws IOException {
+        try {
+            return pins.read(parser, null);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the response has an invalid pin: " + e.getMessage(), e);
+        }
     }
 
     /** A CID as text, or as the older {@code {"/": text}}. */

@@ -13,24 +13,22 @@
  */
 package org.pinion.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
+import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.http.ChunkedOutput;
 import org.pinion.client.http.StreamedBody;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.GoJson;
+import org.pinion.json.PinForm;
+import org.pinion.json.PinJsonWriter;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.flow.Cursor;
 
 /** Sends items as lines of JSON, and closes them. */
 final class LineUpload<T> extends StreamedBody {
-    private static final JsonFactory JSON = new JsonFactory();
     /** What is collected before it is sent; answers come for what was sent. */
     private static final int LINES = 512;
 
@@ -70,7 +68,7 @@ final class LineUpload<T> extends StreamedBody {
                 return null;
             }
             ByteArrayOutputStream line = new ByteArrayOutputStream(256);
-            try (JsonGenerator json = JSON.createGenerator(line)) {
+            try (JsonGenerator json = GoJson.compact(line)) {
                 form.write(json, item);
             }
             line.write('\n');
@@ -87,40 +85,8 @@ final class LineUpload<T> extends StreamedBody {
         out.writeString(cid.toString());
     }
 
-    /** CID and options, with the names that lists of pins have. */
+    /** The CID and the options; the cluster decides the rest. */
     static void pin(JsonGenerator out, Pin pin) throws IOException {
-        PinOptions options = pin.options();
-        out.writeStartObject();
-        out.writeStringField("cid", pin.cid().toString());
-        out.writeStringField("name", options.name());
-        out.writeStringField("mode", options.mode().text());
-        out.writeNumberField("replication_factor_min", options.replicationMin());
-        out.writeNumberField("replication_factor_max", options.replicationMax());
-        out.writeFieldName("shard_size");
-        out.writeNumber(Long.toUnsignedString(options.shardSize()));
-        texts(out, "user_allocations", options.userAllocations());
-        Instant expireAt = options.expireAt();
-        if (expireAt != null) {
-            out.writeStringField("expire_at", expireAt.toString());
-        }
-        out.writeObjectFieldStart("metadata");
-        for (Map.Entry<String, String> entry : options.metadata().entrySet()) {
-            out.writeStringField(entry.getKey(), entry.getValue());
-        }
-        out.writeEndObject();
-        Cid source = options.pinUpdate();
-        if (source != null) {
-            out.writeStringField("pin_update", source.toString());
-        }
-        texts(out, "origins", options.origins());
-        out.writeEndObject();
-    }
-
-    private static void texts(JsonGenerator out, String name, List<?> values) throws IOException {
-        out.writeArrayFieldStart(name);
-        for (Object value : values) {
-            out.writeString(value.toString());
-        }
-        out.writeEndArray();
+        new PinJsonWriter(time -> ZoneOffset.UTC, false).pin(out, Pin.of(pin.cid(), pin.options()), PinForm.STORED);
     }
 }

@@ -25,9 +25,6 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinMode;
-import org.pinion.spi.PinOptions;
-import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput;
 
@@ -36,60 +33,7 @@ final class PinRecords {
     private PinRecords() {}
 
     static Pin pin(JsonIn in) throws IOException {
-        var it = new Object() {
-            int min;
-            int max;
-            final PinOptions.Builder options = PinOptions.builder();
-
-            @Nullable
-            Cid cid;
-
-            PinType type = PinType.DATA;
-            List<PeerId> allocations = List.of();
-            int depth = -1;
-
-            @Nullable
-            Cid reference;
-
-            @Nullable
-            Instant timestamp;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "replication_factor_min" -> it.min = (int) in.number();
-                case "replication_factor_max" -> it.max = (int) in.number();
-                case "name" -> it.options.name(in.text());
-                case "mode" -> it.options.mode(PinMode.ofText(in.text()));
-                case "shard_size" -> it.options.shardSize(in.number());
-                case "user_allocations" -> it.options.userAllocations(in.peers());
-                case "expire_at" -> it.options.expireAt(in.time());
-                case "metadata" -> it.options.metadata(in.texts());
-                case "pin_update" -> it.options.pinUpdate(in.cid());
-                case "origins" -> it.options.origins(in.addresses());
-                case "cid" -> it.cid = in.cid();
-                case "type" -> it.type = type(in);
-                case "allocations" -> it.allocations = in.peers();
-                case "max_depth" -> it.depth = (int) in.number();
-                case "reference" -> it.reference = in.cid();
-                case "timestamp" -> it.timestamp = in.time();
-                default -> {}
-            }
-        });
-        PinOptions options = it.options.replication(it.min, it.max).build();
-        return new Pin(
-                ApiRecords.required(it.cid, "the pin's CID"),
-                it.type,
-                it.allocations,
-                it.depth,
-                it.reference,
-                it.timestamp,
-                options);
-    }
-
-    /** Text, or the number of older servers. */
-    private static PinType type(JsonIn in) throws IOException {
-        String text = in.text();
-        return text.isEmpty() ? PinType.ofBit(in.number()) : PinType.ofText(text);
+        return in.pin();
     }
 
     static GlobalPinInfo status(JsonIn in) throws IOException {

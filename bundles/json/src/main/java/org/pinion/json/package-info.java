@@ -11,8 +11,15 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The JSON form of a pin, which the REST API, its client and exported pin sets share. */
+/**
+ * The JSON form of pins and of the other records that the REST API, its client, the command line and exported pin sets
+ * share. This is a library for Pinion's own bundles, not a contract.
+ */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.pinion.json;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

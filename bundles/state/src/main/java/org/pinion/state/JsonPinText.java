@@ -47,7 +47,7 @@ public final class JsonPinText implements PinText {
     @Override
     public String line(Pin pin) {
         ByteArrayOutputStream line = new ByteArrayOutputStream(512);
-        try (PinJsonWriter json = new PinJsonWriter(line, zone)) {
+        try (ExportWriter json = new ExportWriter(line, zone)) {
             json.write(pin);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -71,7 +71,7 @@ public final class JsonPinText implements PinText {
             PinLines lines = new PinLines(plain);
             return SpooledPins.of(lines::next, lines, writer);
         }
-        try (PinJsonReader json = new PinJsonReader(plain)) {
+        try (ExportReader json = new ExportReader(plain)) {
             return SpooledPins.of(json::next, null, writer);
         }
     }

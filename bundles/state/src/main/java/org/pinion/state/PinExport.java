@@ -82,7 +82,7 @@ final class PinExport {
     private Part part(List<Row> rows) {
         ByteArrayOutputStream lines = new ByteArrayOutputStream(rows.size() * BYTES_PER_PIN);
         int count = 0;
-        try (PinJsonWriter json = new PinJsonWriter(lines, zone)) {
+        try (ExportWriter json = new ExportWriter(lines, zone)) {
             for (Row row : rows) {
                 @Nullable Pin pin = pins.decode(row);
                 if (pin != null) {

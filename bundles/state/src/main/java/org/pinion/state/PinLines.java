@@ -92,7 +92,7 @@ final class PinLines {
         if (line.length > MAX_LINE) {
             return leaveOut("line " + number + " is longer than " + MAX_LINE + " bytes");
         }
-        try (PinJsonReader json = new PinJsonReader(new ByteArrayInputStream(line), number)) {
+        try (ExportReader json = new ExportReader(new ByteArrayInputStream(line), number)) {
             Pin pin = json.next();
             return pin == null || json.next() == null ? pin : leaveOut("line " + number + " holds more than one pin");
         } catch (ClusterException e) {

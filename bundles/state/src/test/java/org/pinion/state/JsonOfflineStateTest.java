@@ -205,7 +205,7 @@ class JsonOfflineStateTest {
         try (Cursor<Pin> pins = StoredPins.open(store, new ProtobufPinCodec()).list(null)) {
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
                 ByteArrayOutputStream alone = new ByteArrayOutputStream();
-                try (PinJsonWriter writer = new PinJsonWriter(alone, ZoneOffset.UTC)) {
+                try (ExportWriter writer = new ExportWriter(alone, ZoneOffset.UTC)) {
                     writer.write(pin);
                 }
                 expected.add(alone.toString(StandardCharsets.UTF_8).strip());

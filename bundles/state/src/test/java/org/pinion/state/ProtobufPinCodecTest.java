@@ -66,14 +66,14 @@ class ProtobufPinCodecTest {
 
     private static String json(Pin pin) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (PinJsonWriter writer = new PinJsonWriter(out, ZoneOffset.UTC)) {
+        try (ExportWriter writer = new ExportWriter(out, ZoneOffset.UTC)) {
             writer.write(pin);
         }
         return out.toString(StandardCharsets.UTF_8);
     }
 
     private static Pin read(String json) throws Exception {
-        return new PinJsonReader(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8))).next();
+        return new ExportReader(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8))).next();
     }
 
     @Test

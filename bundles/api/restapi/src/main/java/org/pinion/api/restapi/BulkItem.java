@@ -20,15 +20,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.PinMode;
+import org.pinion.json.InvalidFieldException;
+import org.pinion.json.PinJsonReader;
+import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.http.PinParameters;
@@ -42,7 +38,8 @@ import org.pinion.spi.http.PinParameters;
  */
 record BulkItem(Cid cid, PinOptions options) {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final Instant UNSET = Instant.parse("0001-01-01T00:00:00Z");
+    /** The cluster decides these itself, whatever a line of a pin list says. */
+    private static final Set<String> IGNORED = Set.of("allocations", "max_depth", "reference", "timestamp");
 
     /**
      * Reads a line.
@@ -57,7 +54,7 @@ record BulkItem(Cid cid, PinOptions options) {
             if (first == JsonToken.VALUE_STRING) {
                 item = new BulkItem(cid(parser.getText()), PinOptions.NONE);
             } else if (first == JsonToken.START_OBJECT) {
-                item = new Fields(now).read(parser);
+                item = read(parser, now);
             } else {
                 throw PinParameters.bad("line is neither a JSON object nor a text");
             }
@@ -77,123 +74,41 @@ record BulkItem(Cid cid, PinOptions options) {
         return PinParameters.cid(text, "error decoding Cid: ");
     }
 
-    /** Collects the fields of an object. */
-    private static final class Fields {
-        private final Instant now;
-        private final PinOptions.Builder options = PinOptions.builder();
-        private @Nullable Cid cid;
-        private int min;
-        private int max;
-
-        Fields(Instant now) {
-            this.now = now;
+    private static BulkItem read(JsonParser parser, Instant now) throws IOException {
+        try {
+            Pin pin = new PinJsonReader(PinType.DATA, -1, time -> {})
+                    .read(parser, (key, in, options) -> requestField(key, in, options, now));
+            return new BulkItem(pin.cid(), pin.options());
+        } catch (InvalidFieldException e) {
+            boolean cid = e.key().equals("cid") || e.key().equals("pin_update");
+            throw PinParameters.bad((cid ? "error decoding Cid: " : "field " + e.key() + " invalid: ") + e.reason());
+        } catch (IllegalArgumentException e) {
+            throw PinParameters.bad("field cid is missing");
         }
+    }
 
-        BulkItem read(JsonParser parser) throws IOException {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                parser.nextToken();
-                try {
-                    field(name, parser);
-                } catch (IllegalArgumentException e) {
-                    throw PinParameters.bad("field " + name + " invalid: " + e.getMessage());
+    /** Reads the fields that mean something else in a request than in a stored pin. */
+    private static boolean requestField(String key, JsonParser in, PinOptions.Builder options, Instant now)
+            throws IOException {
+        switch (key) {
+            case "type" -> {
+                String type = PinJsonReader.string(in);
+                if (!type.isEmpty() && PinType.ofText(type) != PinType.DATA) {
+                    throw new IllegalArgumentException("\"" + type + "\" cannot be pinned, only \"pin\"");
                 }
             }
-            Cid content = cid;
-            if (content == null) {
-                throw PinParameters.bad("field cid is missing");
+            case "expire_in" -> {
+                String text = PinJsonReader.string(in);
+                Duration wait = Times.duration(text);
+                if (wait.compareTo(Duration.ofSeconds(1)) < 0) {
+                    throw new IllegalArgumentException(text + " is less than a second");
+                }
+                options.expireAt(now.plus(wait));
             }
-            return new BulkItem(content, options.replication(min, max).build());
-        }
-
-        private void field(String name, JsonParser parser) throws IOException {
-            switch (name) {
-                case "cid" -> cid = BulkItem.cid(text(parser));
-                case "name" -> options.name(text(parser));
-                case "mode" -> options.mode(PinMode.ofText(text(parser)));
-                case "replication_factor_min" -> min = number(parser);
-                case "replication_factor_max" -> max = number(parser);
-                case "shard_size" ->
-                    options.shardSize(parser.getBigIntegerValue().longValue());
-                case "type" -> type(text(parser));
-                case "expire_at" -> expireAt(text(parser));
-                case "expire_in" -> expireIn(text(parser));
-                case "user_allocations" ->
-                    options.userAllocations(
-                            texts(parser).stream().map(PeerId::parse).toList());
-                case "origins" ->
-                    options.origins(texts(parser).stream().map(Multiaddr::parse).toList());
-                case "metadata" -> options.metadata(map(parser));
-                case "pin_update" ->
-                    options.pinUpdate(
-                            parser.currentToken() == JsonToken.VALUE_NULL ? null : BulkItem.cid(text(parser)));
-                default -> parser.skipChildren();
+            default -> {
+                return IGNORED.contains(key);
             }
         }
-
-        private static void type(String text) {
-            if (!text.isEmpty() && PinType.ofText(text) != PinType.DATA) {
-                throw new IllegalArgumentException("\"" + text + "\" cannot be pinned, only \"pin\"");
-            }
-        }
-
-        private void expireAt(String text) {
-            if (!text.isEmpty()) {
-                Instant when = Times.parse(text);
-                options.expireAt(when.equals(UNSET) ? null : when);
-            }
-        }
-
-        private void expireIn(String text) {
-            Duration wait = Times.duration(text);
-            if (wait.compareTo(Duration.ofSeconds(1)) < 0) {
-                throw new IllegalArgumentException(text + " is less than a second");
-            }
-            options.expireAt(now.plus(wait));
-        }
-
-        private static String text(JsonParser parser) throws IOException {
-            if (parser.currentToken() != JsonToken.VALUE_STRING) {
-                throw new IllegalArgumentException("not a text");
-            }
-            return parser.getText();
-        }
-
-        private static int number(JsonParser parser) throws IOException {
-            if (parser.currentToken() != JsonToken.VALUE_NUMBER_INT) {
-                throw new IllegalArgumentException("not an integer");
-            }
-            return parser.getIntValue();
-        }
-
-        private static List<String> texts(JsonParser parser) throws IOException {
-            List<String> texts = new ArrayList<>();
-            if (parser.currentToken() == JsonToken.VALUE_NULL) {
-                return texts;
-            }
-            if (parser.currentToken() != JsonToken.START_ARRAY) {
-                throw new IllegalArgumentException("not an array");
-            }
-            while (parser.nextToken() != JsonToken.END_ARRAY) {
-                texts.add(text(parser));
-            }
-            return texts;
-        }
-
-        private static Map<String, String> map(JsonParser parser) throws IOException {
-            Map<String, String> map = new TreeMap<>();
-            if (parser.currentToken() == JsonToken.VALUE_NULL) {
-                return map;
-            }
-            if (parser.currentToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("not an object");
-            }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String key = parser.currentName();
-                parser.nextToken();
-                map.put(key, text(parser));
-            }
-            return map;
-        }
+        return true;
     }
 }

@@ -13,44 +13,55 @@
  */
 package org.pinion.api.restapi;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.GoJson;
+import org.pinion.json.PinJsonWriter;
+import org.pinion.json.RecordWriter;
+import org.pinion.json.Rfc3339;
 
 /**
  * Writes JSON as the reference does: compact, UTF-8, {@code <>&} escaped. A reused byte array, because lists of 200,000
  * pins pass through here. For one thread at a time.
  */
 final class JsonBuffer {
-    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-    private static final boolean[] PLAIN = new boolean[128];
     private static final ZoneId LOCAL = ZoneId.systemDefault();
-    private static final int KNOWN_PEERS = 1024;
-    private static final String UNSET = "\"0001-01-01T00:00:00Z\"";
+    /** A buffer of this capacity holds a list, and keeps one generator for all its values. */
+    private static final int LIST_BYTES = 16 << 10;
 
-    static {
-        Arrays.fill(PLAIN, 0x20, 128, true);
-        for (char c : "\"\\<>&".toCharArray()) {
-            PLAIN[c] = false;
-        }
+    /** Writes one JSON value. */
+    interface Value {
+        void write(JsonGenerator json) throws IOException;
     }
 
     private final ZoneId zone;
     private final boolean legacy;
-    private final Map<PeerId, String> knownPeers = new HashMap<>();
+    private final OutputStream appender = new OutputStream() {
+        @Override
+        public void write(int value) {
+            raw((char) value);
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) {
+            reserve(length);
+            System.arraycopy(source, offset, bytes, size, length);
+            size += length;
+        }
+    };
     private byte[] bytes;
     private int size;
-    /** Times come again: a pin's is that of its statuses. */
-    private @Nullable Instant lastTime;
-
-    private String lastTimeText = UNSET;
+    private @Nullable JsonGenerator idle;
+    private @Nullable PinJsonWriter pins;
+    private @Nullable RecordWriter records;
 
     JsonBuffer(int capacity) {
         this(capacity, false);
@@ -114,10 +125,7 @@ final class JsonBuffer {
     }
 
     JsonBuffer number(long value) {
-        if (value == -1) {
-            return raw("-1"); // three times in most pins
-        }
-        return value >= 0 && value < 10 ? raw((char) ('0' + value)) : raw(Long.toString(value));
+        return raw(Long.toString(value));
     }
 
     JsonBuffer unsigned(long value) {
@@ -130,92 +138,57 @@ final class JsonBuffer {
 
     /** Any text, escaped. */
     JsonBuffer string(String text) {
-        int length = text.length();
-        reserve(length * 6 + 2);
-        bytes[size++] = '"';
-        for (int i = 0; i < length; i++) {
-            char c = text.charAt(i);
-            if (c < 128) {
-                if (PLAIN[c]) {
-                    bytes[size++] = (byte) c;
-                } else {
-                    escape(c);
-                }
-            } else if (Character.isHighSurrogate(c) && i + 1 < length && Character.isLowSurrogate(text.charAt(i + 1))) {
-                int point = Character.toCodePoint(c, text.charAt(++i));
-                bytes[size++] = (byte) (0xf0 | point >> 18);
-                bytes[size++] = (byte) (0x80 | point >> 12 & 0x3f);
-                bytes[size++] = (byte) (0x80 | point >> 6 & 0x3f);
-                bytes[size++] = (byte) (0x80 | point & 0x3f);
-            } else {
-                unicode(c);
-            }
-        }
-        bytes[size++] = '"';
-        return this;
+        return value(json -> json.writeString(GoJson.wellFormed(text)));
     }
 
     /** RFC 3339 in the local zone with the shortest fraction; null = the reference's unset time. */
     JsonBuffer time(@Nullable Instant when) {
-        if (when == null) {
-            return raw(UNSET);
-        }
-        if (!when.equals(lastTime)) {
-            ZoneOffset offset = zone.getRules().getOffset(when);
-            lastTimeText = '"' + Times.format(when, offset) + '"';
-            lastTime = when;
-        }
-        return raw(lastTimeText);
+        return quoted(
+                when == null
+                        ? Rfc3339.UNSET
+                        : Rfc3339.format(when, zone.getRules().getOffset(when)));
     }
 
-    /** A peer's id. Its text is costly, and lists have the same few again and again. */
     JsonBuffer peer(PeerId peer) {
-        String text = knownPeers.get(peer);
-        if (text == null) {
-            text = peer.toString();
-            if (knownPeers.size() < KNOWN_PEERS) {
-                knownPeers.put(peer, text);
+        return quoted(peer.toString());
+    }
+
+    /** Appends a value that is written with a generator. */
+    JsonBuffer value(Value value) {
+        try {
+            if (bytes.length < LIST_BYTES) {
+                // Closing returns the generator's buffers to Jackson's pool.
+                try (JsonGenerator json = GoJson.compact(appender)) {
+                    value.write(json);
+                }
+                return this;
             }
+            JsonGenerator json = idle == null ? GoJson.compact(appender) : idle;
+            // A generator that failed in the middle of a value is not used again.
+            idle = null;
+            value.write(json);
+            json.flush();
+            idle = json;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return quoted(text);
+        return this;
     }
 
-    private void escape(char c) {
-        bytes[size++] = '\\';
-        switch (c) {
-            case '"', '\\' -> bytes[size++] = (byte) c;
-            case '\n' -> bytes[size++] = 'n';
-            case '\r' -> bytes[size++] = 'r';
-            case '\t' -> bytes[size++] = 't';
-            case '\b' -> bytes[size++] = 'b';
-            case '\f' -> bytes[size++] = 'f';
-            default -> hex(c);
+    /** The writer of pins, in this buffer's zone and shape. */
+    PinJsonWriter pins() {
+        if (pins == null) {
+            pins = new PinJsonWriter(zone.getRules()::getOffset, legacy);
         }
+        return pins;
     }
 
-    private void unicode(char c) {
-        if (Character.isSurrogate(c)) {
-            bytes[size++] = '\\';
-            hex('\ufffd');
-        } else if (c == '\u2028' || c == '\u2029') {
-            bytes[size++] = '\\';
-            hex(c);
-        } else if (c < 0x800) {
-            bytes[size++] = (byte) (0xc0 | c >> 6);
-            bytes[size++] = (byte) (0x80 | c & 0x3f);
-        } else {
-            bytes[size++] = (byte) (0xe0 | c >> 12);
-            bytes[size++] = (byte) (0x80 | c >> 6 & 0x3f);
-            bytes[size++] = (byte) (0x80 | c & 0x3f);
+    /** The writer of other records, in this buffer's zone and shape. */
+    RecordWriter records() {
+        if (records == null) {
+            records = new RecordWriter(zone.getRules()::getOffset, legacy);
         }
-    }
-
-    private void hex(char c) {
-        bytes[size++] = 'u';
-        bytes[size++] = HEX[c >> 12];
-        bytes[size++] = HEX[c >> 8 & 15];
-        bytes[size++] = HEX[c >> 4 & 15];
-        bytes[size++] = HEX[c & 15];
+        return records;
     }
 
     private void reserve(int more) {

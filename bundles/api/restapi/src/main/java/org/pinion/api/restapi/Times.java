@@ -16,51 +16,12 @@ package org.pinion.api.restapi;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import org.pinion.spi.config.GoDuration;
 
 /** Times and durations in the reference's (Go's) text forms. Pure. */
 final class Times {
     private Times() {}
-
-    /** RFC 3339 with up to nine fractional digits, trailing zeros removed. */
-    static String format(Instant when, ZoneOffset offset) {
-        LocalDateTime time = LocalDateTime.ofEpochSecond(when.getEpochSecond(), when.getNano(), offset);
-        StringBuilder out = new StringBuilder(35);
-        padded(out, time.getYear(), 4).append('-');
-        padded(out, time.getMonthValue(), 2).append('-');
-        padded(out, time.getDayOfMonth(), 2).append('T');
-        padded(out, time.getHour(), 2).append(':');
-        padded(out, time.getMinute(), 2).append(':');
-        padded(out, time.getSecond(), 2);
-        int nanos = time.getNano();
-        if (nanos != 0) {
-            int digits = 9;
-            while (nanos % 10 == 0) {
-                nanos /= 10;
-                digits--;
-            }
-            padded(out.append('.'), nanos, digits);
-        }
-        int minutes = offset.getTotalSeconds() / 60;
-        if (minutes == 0) {
-            return out.append('Z').toString();
-        }
-        out.append(minutes < 0 ? '-' : '+');
-        padded(out, Math.abs(minutes) / 60, 2).append(':');
-        return padded(out, Math.abs(minutes) % 60, 2).toString();
-    }
-
-    private static StringBuilder padded(StringBuilder out, int value, int digits) {
-        for (int shown = 1, least = 10; shown < digits; shown++, least *= 10) {
-            if (value >= 0 && value < least) {
-                out.append('0');
-            }
-        }
-        return out.append(value);
-    }
 
     /**
      * Reads RFC 3339.

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.Rfc3339;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinMode;
@@ -52,11 +53,11 @@ class FormsTest {
 
     @Test
     void writesTimesInTheLocalOffsetWithTheShortestFraction() {
-        assertThat(Times.format(Instant.parse("2026-11-22T14:32:57Z"), ZoneOffset.UTC))
+        assertThat(Rfc3339.format(Instant.parse("2026-11-22T14:32:57Z"), ZoneOffset.UTC))
                 .isEqualTo("2026-11-22T14:32:57Z");
-        assertThat(Times.format(Instant.parse("2026-11-22T14:32:57.330716300Z"), ZoneOffset.ofHoursMinutes(5, 30)))
+        assertThat(Rfc3339.format(Instant.parse("2026-11-22T14:32:57.330716300Z"), ZoneOffset.ofHoursMinutes(5, 30)))
                 .isEqualTo("2026-11-22T20:02:57.3307163+05:30");
-        assertThat(Times.format(Instant.parse("2026-01-02T03:04:05.000000001Z"), ZoneOffset.ofHours(-3)))
+        assertThat(Rfc3339.format(Instant.parse("2026-01-02T03:04:05.000000001Z"), ZoneOffset.ofHours(-3)))
                 .isEqualTo("2026-01-02T00:04:05.000000001-03:00");
         JsonBuffer out = new JsonBuffer(8, ZoneId.of("Europe/Berlin"));
         out.time(Instant.parse("2026-07-01T10:00:00.5Z")).raw(' ').time(null);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.Rfc3339;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
@@ -88,7 +89,7 @@ class RestApiTest {
 
     private static String local(String utc) {
         Instant when = Instant.parse(utc);
-        return Times.format(when, ZoneId.systemDefault().getRules().getOffset(when));
+        return Rfc3339.format(when, ZoneId.systemDefault().getRules().getOffset(when));
     }
 
     @Test
