@@ -27,29 +27,29 @@ import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.Route;
 
 /**
- * APIs that answered at an address where others still do. What they answered is not "not found" now: it may be there again
- * in a moment. Any thread.
+ * Remembers stopped APIs that shared an address with others. Their routes return 503 instead of 404, because the API
+ * may be back shortly. Thread-safe.
  */
 final class AbsentApis {
-    /** Names of components; more are forgotten. */
+    /** Maximum number of APIs that are remembered. */
     private static final int MOST = 64;
 
-    /** Requests that looked for an API just before it came are answered by then. */
+    /** An entry outlives the restart of its API by this long, to cover requests that were dispatched just before it. */
     private static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Map<String, Absent> absent = new LinkedHashMap<>();
 
     /**
-     * Where it was, and what it answered; nothing of the API itself is kept.
+     * The addresses and routes of a stopped API. It holds no reference to the API, whose bundle may be gone.
      *
-     * @param cameNanos when it was there again; null = it is not
+     * @param restartedNanos when the API started again; null if it is still stopped
      */
     private record Absent(
             List<Multiaddr> addresses,
             Router routes,
-            @Nullable Long cameNanos) {
+            @Nullable Long restartedNanos) {
         boolean isPast() {
-            return cameNanos != null && NanoTime.since(cameNanos) > LATE_NANOS;
+            return restartedNanos != null && NanoTime.since(restartedNanos) > LATE_NANOS;
         }
     }
 
@@ -64,16 +64,16 @@ final class AbsentApis {
     }
 
     private static CompletionStage<Void> none(Exchange exchange) {
-        throw new IllegalStateException("nobody is there");
+        throw new IllegalStateException("the route of a stopped API was called");
     }
 
-    /** It is there again, here or at another address. */
+    /** Records that an API is running again, at any address. */
     synchronized void came(String name) {
         absent.computeIfPresent(
                 name, (same, before) -> new Absent(before.addresses, before.routes, Long.valueOf(NanoTime.now())));
     }
 
-    /** The name of the one that would answer a request; null = there is none. */
+    /** Returns the name of the stopped API that would serve a request, or null if there is none. */
     synchronized @Nullable String of(Optional<Multiaddr> address, String method, String path) {
         return absent.entrySet().stream()
                 .filter(one -> !one.getValue().isPast()

@@ -52,7 +52,7 @@ import org.pinion.spi.observations.Span;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One API behind a server's listeners: the way of a request through authentication, cross-origin rules and redirects to its route. */
+/** Handles the requests of one API: authentication, CORS, redirects, and the call of the route. */
 final class ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
@@ -64,7 +64,7 @@ final class ApiHandler {
     private final Supplier<List<OperationListener>> listeners;
     private final RequestLogger requestLog;
     private volatile Routes routes;
-    /** Passes on what no route fits; null = there is no such handler. */
+    /** The fallback for requests that match no route; null if the API has none. */
     private final @Nullable Route otherwise;
 
     private volatile Live live;
@@ -73,17 +73,17 @@ final class ApiHandler {
     private volatile boolean draining;
 
     /**
-     * Serves an API.
+     * Creates the handler of an API.
      *
-     * @param clock tells when tokens expire
-     * @param listeners hear of every request
+     * @param clock used for the expiry of tokens
+     * @param listeners notified of every request
      * @throws IOException if the request log cannot be opened
      */
     ApiHandler(HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners) throws IOException {
         this(api, clock, listeners, new AbsentApis());
     }
 
-    /** The same where APIs that answered beside this one may be missed. */
+    /** Creates a handler that returns 503 for the routes of stopped APIs that shared its address. */
     ApiHandler(HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners, AbsentApis absent)
             throws IOException {
         this.api = api;
@@ -98,7 +98,7 @@ final class ApiHandler {
         this.live = Live.of(api.settings(), clock);
     }
 
-    /** What is made of an API's settings; they may change while it is served. */
+    /** The objects derived from an API's settings, rebuilt when the settings change. */
     private record Live(HttpSettings settings, Credentials credentials, Cors cors) {
         static Live of(HttpSettings settings, InstantSource clock) {
             return new Live(settings, new Credentials(settings.credentials(), clock), new Cors(settings.cors()));
@@ -119,7 +119,7 @@ final class ApiHandler {
         return api;
     }
 
-    /** Whoever closes the server, or takes the API from it, closes this too. */
+    /** The caller that closes the server, or removes the API from it, must also close this log. */
     RequestLogger requestLog() {
         return requestLog;
     }
@@ -140,7 +140,7 @@ final class ApiHandler {
         }
     }
 
-    /** Whether it takes what no route fits. */
+    /** Whether the API has a fallback for requests that match no route. */
     boolean takesTheRest() {
         return otherwise != null;
     }
@@ -150,11 +150,11 @@ final class ApiHandler {
         return route.access() == Access.ANYONE || !live().credentials.areWanted();
     }
 
-    /** The decoded path of a request, and what this API's {@link #router} says to it. */
+    /** The decoded path of a request and its match in this API's {@link #router}. */
     record Target(String path, Router.Match match) {}
 
     /**
-     * Answers a request.
+     * Handles a request.
      *
      * @param target null if the path cannot be decoded
      */
@@ -220,18 +220,18 @@ final class ApiHandler {
         }
     }
 
-    /** From now on every answer is the last of its connection; completes when those that run now have ended. */
+    /** Closes each connection after its next response; completes when the running requests have ended. */
     CompletableFuture<Void> drain() {
         draining = true;
         return ended();
     }
 
-    /** Whether requests are refused because the API goes. */
+    /** Whether requests are refused because the API is stopping. */
     boolean isGoing() {
         return stopping != null;
     }
 
-    /** Ends what runs, with a reason, and waits a moment. */
+    /** Ends the running requests with an error and waits briefly for them. */
     void stop() {
         String reason = api.name() + " is stopping";
         stopping = reason;
@@ -245,7 +245,7 @@ final class ApiHandler {
         }
     }
 
-    /** Completes when the requests that run now have ended. */
+    /** Completes when the requests that are running now have ended. */
     CompletableFuture<Void> ended() {
         return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
     }
@@ -366,7 +366,9 @@ final class ApiHandler {
         return String.valueOf(error.getMessage()).replaceAll("[\\r\\n]+", " ");
     }
 
-    /** Whether the request may go on; if not, it was answered. Browsers send preflights without credentials. */
+    /**
+     * Returns whether the request is authorized, and sends the error response if not. Preflights carry no credentials.
+     */
     private boolean mayCall(@Nullable Route route, JettyExchange exchange, Callback end) {
         Exchange.Request request = exchange.request();
         Live current = live();
@@ -398,7 +400,7 @@ final class ApiHandler {
             api.fail(exchange, status, message);
             exchange.finish(end);
         } catch (RuntimeException e) {
-            LOG.warn("api={} could not answer with status={}: {}", api.name(), status, e.toString());
+            LOG.warn("api={} could not respond with status={}: {}", api.name(), status, e.toString());
             end.failed(e);
         }
     }
@@ -415,7 +417,7 @@ final class ApiHandler {
         exchange.finish(end);
     }
 
-    /** Closes the connection when the whole exchange takes longer than is allowed. */
+    /** Closes the connection when the exchange exceeds the read or write timeout. */
     private Callback limited(Request request, EndPoint endPoint, Callback callback) {
         HttpSettings.Timeouts timeouts = live().settings.timeouts();
         Duration limit = shorter(timeouts.read(), timeouts.write());
@@ -446,7 +448,8 @@ final class ApiHandler {
                     .add(field.getValue() == null ? "" : field.getValue());
         }
         String authority = request.getHttpURI().getAuthority();
-        headers.computeIfAbsent("host", name -> authority == null ? List.of() : List.of(authority)); // HTTP/2 has none
+        // HTTP/2 has no Host header
+        headers.computeIfAbsent("host", name -> authority == null ? List.of() : List.of(authority));
         return new Exchange.Request(
                 request.getMethod().toUpperCase(Locale.ROOT),
                 path,

@@ -38,16 +38,16 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.http.HttpSettings;
 
 /**
- * The section of one API.
+ * Parses the listener settings in one API's section of service.json.
  *
- * @param name its name, for messages
- * @param values component properties
- * @param folder where relative paths begin
+ * @param name the name of the section, for error messages
+ * @param values the component properties
+ * @param folder the base of relative paths
  */
 record ApiSection(String name, Map<String, ?> values, Path folder) {
     private static final int MIN_HEADER_BYTES = 4096;
     private static final JsonFactory JSON = new JsonFactory();
-    /** What a section of somebody else's API leaves out is as in that of the REST API. */
+    /** Defaults for the keys that a third-party API omits; they are those of the REST API. */
     private static final Properties OTHERWISE = load("listener.properties");
 
     HttpSettings settings(Multiaddr otherwise, Optional<String> credentials, Optional<String> privateKey) {
@@ -70,7 +70,7 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
         return ownHost(privateKey).map(settings::withOwnHost).orElse(settings);
     }
 
-    /** The three keys belong together; whether id and key do is checked with the file. */
+    /** Reads the API's own libp2p host. That the id matches the key was checked when the file was loaded. */
     private Optional<HttpSettings.OwnHost> ownHost(Optional<String> privateKey) {
         String key = privateKey.map(text -> text.replace("\"", "").strip()).orElse("");
         List<Multiaddr> listen = addresses("libp2p_listen_multiaddress");
@@ -81,7 +81,7 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
             PrivateKey identity = PrivateKey.unmarshal(Base64.getDecoder().decode(key));
             return Optional.of(new HttpSettings.OwnHost(identity, listen));
         } catch (IllegalArgumentException e) {
-            // the text is a secret: it is not repeated
+            // the value is a secret, so the message omits it
             throw bad("error parsing " + name + ".private_key: it is not base64 of a libp2p private key");
         }
     }
@@ -188,7 +188,7 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
         return json.isEmpty() || json.equals("null") ? Map.of() : objects(json, "headers", true);
     }
 
-    /** An object whose values are texts, or lists of texts. */
+    /** Parses a JSON object whose values are strings or lists of strings. */
     private Map<String, List<String>> objects(String json, String key, boolean lists) {
         Map<String, List<String>> all = new LinkedHashMap<>();
         try (JsonParser parser = JSON.createParser(json)) {
@@ -210,7 +210,7 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
             }
             return all;
         } catch (IOException e) {
-            // the text may be a secret: it is not repeated
+            // the value may be a secret, so the message omits it
             throw bad(name + "." + key + " is not a JSON object of the right form");
         }
     }

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one {@link HttpApi}, and others that share its addresses. Opened and closed by its owner; requests run on its own
- * bounded pool.
+ * A Jetty server for one {@link HttpApi} and its <em>guests</em>, the other APIs that share its addresses. The caller
+ * opens and closes it. Requests run on the server's own bounded thread pool.
  */
 public final class ApiServer implements Served {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
@@ -47,15 +47,15 @@ public final class ApiServer implements Served {
     private static final int MAX_IO_THREADS = 128;
 
     private static final int MIN_IO_THREADS = 3;
-    /** Bounds also the I/O pool's queue: a connection has one task at a time. */
+    /** Also bounds the queue of the I/O pool, because a connection has one task at a time. */
     private static final int MAX_CONNECTIONS = 2048;
 
-    /** All long heads of requests together; each takes several times its length until it is answered. */
+    /** The total size of all long request heads. Each needs several times its size in memory until its request ends. */
     private static final int LONG_HEADS_BYTES = 8 << 20;
 
     private static final int THREAD_IDLE_MILLIS = 30_000;
 
-    /** One read of a body; held only while there is something in it. */
+    /** The buffer for one read of a request body; it is held only while it contains data. */
     private static final int INPUT_BYTES = 64 << 10;
 
     private static final int POOLED_HEAP_BYTES = 4 << 20;
@@ -66,7 +66,7 @@ public final class ApiServer implements Served {
     private final SharedHandler handler;
     private final List<OpenSocket> listeners;
     private volatile boolean leaving;
-    /** Guests that were here when it left; their open requests still are. */
+    /** The guests at the time of {@link #leave}. Their open requests still run on this server. */
     private volatile List<ApiHandler> moved = List.of();
 
     private ApiServer(Server server, SharedHandler handler, List<OpenSocket> listeners) {
@@ -78,18 +78,18 @@ public final class ApiServer implements Served {
     /**
      * Opens all listeners of an API, or none.
      *
-     * @param clock tells when tokens expire
-     * @throws IOException if one cannot be opened; the message names its address
+     * @param clock used for the expiry of tokens
+     * @throws IOException if a listener cannot be opened; the message names its address
      */
     public static ApiServer open(HttpApi api, InstantSource clock) throws IOException {
         return open(new ApiHandler(api, clock, List::of), api.settings().listen(), List.of());
     }
 
     /**
-     * Opens an API's next server, or leaves those before as they are.
+     * Opens the successor of an API's servers. If that fails, they are unchanged.
      *
-     * @param before serve until the new one does, which takes over the listeners that stay; what they have left is their
-     *     own until they are closed
+     * @param before the servers that run until the new one has started. It takes over the sockets whose addresses are
+     *     unchanged; the other sockets remain theirs until they are closed
      */
     static ApiServer open(ApiHandler own, List<Multiaddr> listen, List<ApiServer> before) throws IOException {
         try {
@@ -131,17 +131,18 @@ public final class ApiServer implements Served {
     }
 
     /**
-     * Serves an API on the streams of a libp2p host, without TLS: the host has its own. The host stays the caller's.
+     * Serves an API on the streams of a libp2p host. There is no TLS, because the host encrypts its connections. The
+     * caller still owns the host.
      *
-     * @param clock tells when tokens expire
+     * @param clock used for the expiry of tokens
      * @throws IOException if the request log cannot be opened
-     * @throws IllegalStateException if the host serves something under that protocol already
+     * @throws IllegalStateException if the host already has a handler for the protocol
      */
     public static ApiServer open(HttpApi api, InstantSource clock, Host host) throws IOException {
         return open(new ApiHandler(api, clock, List::of), host);
     }
 
-    /** The same, with a handler that is closed if this fails. */
+    /** Serves a handler on a libp2p host, and closes its request log on failure. */
     static ApiServer open(ApiHandler own, Host host) throws IOException {
         try {
             return start(own, List.of(), 0, (server, http) -> List.of(new StreamConnector(server, host, http)));
@@ -155,7 +156,7 @@ public final class ApiServer implements Served {
             throws IOException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // Jetty looks for ALPN with the context class loader, which in OSGi is whoever called
+        // Jetty finds its ALPN provider through the context class loader, which in OSGi is that of the caller
         thread.setContextClassLoader(JDK9ServerALPNProcessor.class.getClassLoader());
         try {
             return startInside(own, listeners, lineBytes, kind);
@@ -194,7 +195,7 @@ public final class ApiServer implements Served {
     }
 
     private static Server server(String threadName) {
-        // Jetty's own queue starts the whole of Java's management for the width of a cache line
+        // Jetty's default queue initializes JMX only to learn the size of a cache line
         QueuedThreadPool pool =
                 new QueuedThreadPool(MAX_IO_THREADS, MIN_IO_THREADS, THREAD_IDLE_MILLIS, new LinkedBlockingQueue<>());
         pool.setName(threadName);
@@ -228,12 +229,12 @@ public final class ApiServer implements Served {
         }
     }
 
-    /** The API that the server is of. */
+    /** The API that owns this server. */
     HttpApi api() {
         return handler.own().api();
     }
 
-    /** Why another API cannot share addresses of this server; null if it can. */
+    /** Returns why another API cannot share addresses of this server, or null if it can. */
     @Nullable
     String obstacle(ApiHandler coming, List<Multiaddr> addresses) {
         return handler.obstacle(coming, addresses);
@@ -245,8 +246,8 @@ public final class ApiServer implements Served {
     }
 
     /**
-     * It is going to be closed: others may take over its sockets, and nobody comes to share them. Its guests answer on the
-     * connections that it has until those end.
+     * Prepares for closing: other servers may take over the sockets, and no new guests are added. The present guests
+     * keep serving the open connections until those end.
      */
     void leave() {
         moved = handler.guests().stream().map(SharedHandler.Guest::api).toList();
@@ -263,16 +264,16 @@ public final class ApiServer implements Served {
         return leaving;
     }
 
-    /** Lets another API answer at addresses of this server, until it is closed. */
+    /** Serves another API at addresses of this server until the returned registration is closed. */
     Stay take(ApiHandler guest, List<Multiaddr> addresses) {
         SharedHandler.Guest added = new SharedHandler.Guest(guest, addresses);
         handler.add(added);
         return new Stay(this, added);
     }
 
-    /** A guest's stay at a server. */
+    /** The registration of a guest with a server. */
     record Stay(ApiServer server, SharedHandler.Guest guest) implements AutoCloseable {
-        /** Takes no more requests for the guest; a server that goes does so when it is closed. */
+        /** Stops routing requests to the guest. A leaving server keeps routing them until it is closed. */
         @Override
         public void close() {
             if (!server.isLeaving()) {
@@ -281,7 +282,7 @@ public final class ApiServer implements Served {
         }
     }
 
-    /** Whether a listener of this server may be why an address cannot be opened. */
+    /** Whether a listener of this server may prevent binding one of the addresses. */
     boolean isInTheWayOf(List<Multiaddr> addresses) {
         return listeners().stream().anyMatch(listener -> listener.isInTheWayOf(addresses));
     }
@@ -310,7 +311,7 @@ public final class ApiServer implements Served {
         }
     }
 
-    /** Closes listeners, ends open streams with the reason, and waits a moment for them. */
+    /** Closes the listeners, ends open streams with an error, and waits briefly for them. */
     @Override
     public void close() {
         closeListeners();
@@ -337,12 +338,12 @@ public final class ApiServer implements Served {
         }
     }
 
-    /** Makes the connectors of a server, around its HTTP/1.1. */
+    /** Creates the connectors of a server from its HTTP/1.1 factory. */
     private interface Connectors {
         List<? extends AbstractConnector> open(Server server, HttpConnectionFactory http) throws IOException;
     }
 
-    /** Where to bind or to connect. */
+    /** The host and port of a TCP address. */
     record HostPort(String host, int port) {
         static HostPort of(Multiaddr address) throws IOException {
             for (String protocol : List.of("ip4", "ip6", "dns4", "dns6", "dns")) {

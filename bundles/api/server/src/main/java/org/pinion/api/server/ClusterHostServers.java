@@ -37,8 +37,8 @@ import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.observations.OperationListener;
 
 /**
- * Serves the REST API on the cluster's own host where every peer that has the secret is trusted, that is under Raft. A
- * CRDT cluster's secret may be shared with peers that are not, so there it is not served.
+ * Serves the REST API on the cluster's libp2p host under Raft, where every peer that knows the secret is trusted. It is
+ * not served under CRDT, because the secret may be shared with untrusted peers.
  */
 @Component(
         name = "org.pinion.api.server.clusterhost",
@@ -55,11 +55,11 @@ public final class ClusterHostServers {
     private final Set<HttpApi> apis = new HashSet<>();
     private @Nullable Consensus raft;
 
-    /** Hear of every request. */
+    /** Notified of every request. */
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
 
-    /** Opens nothing yet: API and consensus come later. */
+    /** Opens nothing; the API and the consensus component are bound later. */
     @Activate
     public ClusterHostServers(
             BundleContext bundles,
@@ -71,7 +71,7 @@ public final class ClusterHostServers {
         this.host = host;
     }
 
-    /** Raft runs: the APIs that are there are served. */
+    /** Starts serving the bound APIs when Raft starts. */
     @Reference(
             target = "(component.name=org.pinion.consensus.raft)",
             policy = DYNAMIC,
@@ -86,7 +86,7 @@ public final class ClusterHostServers {
         }
     }
 
-    /** Raft is gone, and nobody else may be asked in its name. */
+    /** Stops serving when Raft stops, because the next consensus component may not trust all peers. */
     public synchronized void unsetRaft(Consensus gone) {
         if (gone.equals(raft)) {
             raft = null;
@@ -94,7 +94,7 @@ public final class ClusterHostServers {
         }
     }
 
-    /** Takes the REST API, unless it has a host of its own. */
+    /** Serves the REST API, unless it has a libp2p host of its own. */
     @Reference(name = "apis", cardinality = MULTIPLE, policy = DYNAMIC, unbind = "removeApi")
     public synchronized void addApi(HttpApi api) {
         if (api.name().equals(SERVED) && api.settings().ownHost().isEmpty()) {
@@ -105,7 +105,7 @@ public final class ClusterHostServers {
         }
     }
 
-    /** Ends the API's requests. */
+    /** Stops serving an API and ends its requests. */
     public synchronized void removeApi(HttpApi api) {
         apis.remove(api);
         servers.close(api);

@@ -23,7 +23,7 @@ import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpSettings;
 
-/** Cross-origin rules with the behaviour of the reference's library. Pure; any thread. */
+/** The CORS rules of an API, with the behaviour of the reference's library. Immutable. */
 final class Cors {
     private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
     private static final List<String> DEFAULT_HEADERS = List.of("accept", "content-type", "x-requested-with");
@@ -31,7 +31,7 @@ final class Cors {
 
     private final HttpSettings.Cors rules;
     private final boolean anyOrigin;
-    /** Never together with all origins: browsers refuse that, and rightly. */
+    /** Always false when any origin is allowed, because browsers reject that combination. */
     private final boolean credentials;
 
     private final List<String> origins = new ArrayList<>();
@@ -62,13 +62,13 @@ final class Cors {
         this.exposed = String.join(", ", rules.exposedHeaders());
     }
 
-    /** Whether a request only asks what is allowed. */
+    /** Whether a request is a CORS preflight. */
     static boolean isPreflight(Exchange.Request request) {
         return request.method().equals("OPTIONS")
                 && request.header("access-control-request-method").isPresent();
     }
 
-    /** Headers of the answer to a preflight. */
+    /** Adds the response headers for a preflight. */
     void preflight(Exchange.Request request, BiConsumer<String, String> answer) {
         answer.accept("Vary", "Origin, Access-Control-Request-Method, Access-Control-Request-Headers");
         String origin = request.header("origin").orElse("");
@@ -90,7 +90,7 @@ final class Cors {
         }
     }
 
-    /** Headers of the answer to any other request. */
+    /** Adds the response headers for a request that is not a preflight. */
     void actual(Exchange.Request request, BiConsumer<String, String> answer) {
         answer.accept("Vary", "Origin");
         String origin = request.header("origin").orElse("");
@@ -107,10 +107,10 @@ final class Cors {
     }
 
     /**
-     * Why a page of another site may not have sent a request that changes something. Browsers send forms of any site without
-     * asking first, with the password that they keep for this one; without this only the answer would be hidden from the page.
+     * Guards against cross-site request forgery. Browsers submit forms from any site without a preflight and with
+     * cached credentials, so CORS headers alone would hide only the response from the page.
      *
-     * @return null = nothing is in the way, also for whatever is no browser
+     * @return why a modifying request from a foreign origin is refused; null if it is allowed or not from a browser
      */
     @Nullable
     String obstacle(Exchange.Request request) {
@@ -125,14 +125,14 @@ final class Cors {
         return authorized && allowsOrigin(origin) && allowsMethod(request.method())
                 ? null
                 : "pages of " + origin + " may not send " + request.method()
-                        + " here; cors_allowed_origins, _methods and _headers say who may";
+                        + " here; check cors_allowed_origins, cors_allowed_methods and cors_allowed_headers";
     }
 
     private boolean allowsOrigin(String origin) {
         return anyOrigin || origins.stream().anyMatch(pattern -> matches(pattern, origin.toLowerCase(Locale.ROOT)));
     }
 
-    /** One {@code *} stands for any text. */
+    /** Matches a pattern in which one {@code *} stands for any text. */
     private static boolean matches(String pattern, String origin) {
         int star = pattern.indexOf('*');
         if (star < 0) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks an {@code Authorization} header: HTTP basic authentication, or a bearer token signed with a user's password.
- * All comparisons take the same time for right and wrong secrets and for unknown users. Immutable; any thread.
+ * Comparisons take constant time, also for unknown users. Immutable.
  */
 final class Credentials {
     private static final String BASIC = "Basic ";
@@ -45,7 +45,7 @@ final class Credentials {
         this.wanted = !users.isEmpty();
         this.clock = clock;
         new SecureRandom().nextBytes(nobody);
-        // an empty user or password never passes, even when configured
+        // an empty user name or password is never accepted, even if it is configured
         users.forEach((user, password) -> {
             if (!user.isEmpty() && !password.isEmpty()) {
                 digests.put(user, sha256(password));
@@ -54,17 +54,17 @@ final class Credentials {
         });
     }
 
-    /** Whether requests need credentials at all. */
+    /** Whether requests must be authenticated. */
     boolean areWanted() {
         return wanted;
     }
 
     /**
-     * Who asks.
+     * The result of an authentication.
      *
-     * @param user the user; null = refused
-     * @param message why it is refused, for the answer's body
-     * @param challenges values of {@code WWW-Authenticate}
+     * @param user the authenticated user; null if the request is refused
+     * @param message the reason of a refusal, for the response body
+     * @param challenges the values of {@code WWW-Authenticate}
      */
     record Outcome(@Nullable String user, String message, List<String> challenges) {
         private static Outcome accepted(String user) {
@@ -72,7 +72,7 @@ final class Credentials {
         }
     }
 
-    /** Checks a header. */
+    /** Authenticates the value of an {@code Authorization} header. */
     Outcome check(Optional<String> header) {
         String text = header.orElse("");
         if (text.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
@@ -100,7 +100,7 @@ final class Credentials {
         }
         String user = pair.substring(0, colon);
         byte[] given = sha256(pair.substring(colon + 1));
-        // compares also for unknown users, so that the time tells nothing
+        // also compares for unknown users, so that the timing does not reveal which users exist
         return MessageDigest.isEqual(given, digests.getOrDefault(user, nobody)) ? user : null;
     }
 
@@ -121,7 +121,7 @@ final class Credentials {
         }
     }
 
-    /** A token for a user who is known. */
+    /** Issues a token for a configured user. */
     String token(String user, @Nullable Duration lifetime) {
         byte[] key = keys.get(user);
         if (key == null) {

@@ -24,18 +24,18 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/** Closes connections whose first request's headers do not arrive in time. Any thread. */
+/** Closes a connection if the headers of its first request do not arrive in time. Thread-safe. */
 final class FirstRequestDeadline implements Connection.Listener {
     private final long timeoutMillis;
-    /** One timer for each connection without a request; it goes with the request or the connection. */
+    /** One timer for each connection without a request, cancelled by the first request or by closing. */
     private final Map<EndPoint, Scheduler.Task> waiting = new ConcurrentHashMap<>();
 
-    /** Zero = no limit. */
+    /** A timeout of zero means no limit. */
     FirstRequestDeadline(Duration timeout) {
         this.timeoutMillis = timeout.toMillis();
     }
 
-    /** A factory whose connections are watched. */
+    /** Returns a factory whose connections are subject to the deadline. */
     HttpConnectionFactory factory(HttpConfiguration settings) {
         return new HttpConnectionFactory(settings) {
             @Override
@@ -44,7 +44,7 @@ final class FirstRequestDeadline implements Connection.Listener {
                 if (timeoutMillis > 0) {
                     connection.addEventListener(FirstRequestDeadline.this);
                     Scheduler timers = connector.getScheduler();
-                    // inside the map's lock: a timer may run before it is noted otherwise
+                    // scheduled under the map's lock, or the timer could fire before it is registered
                     waiting.computeIfAbsent(
                             endPoint, end -> timers.schedule(() -> expire(end), timeoutMillis, TimeUnit.MILLISECONDS));
                 }
@@ -53,7 +53,7 @@ final class FirstRequestDeadline implements Connection.Listener {
         };
     }
 
-    /** A request's headers are there. */
+    /** Cancels the deadline because the headers of a request have arrived. */
     void arrived(EndPoint endPoint) {
         Scheduler.Task timer = waiting.remove(endPoint);
         if (timer != null) {

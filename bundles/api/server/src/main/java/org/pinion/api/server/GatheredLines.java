@@ -21,20 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lines of the log, written many at a time: the way of a single one through the logging library can take longer than the
- * request that it tells of. They look as the library would write them, and come up to a tenth of a second later. Any thread.
+ * Writes log lines in batches, because passing a single line through the logging library can take longer than the
+ * request that it describes. The lines have the library's format and appear up to 100 ms late. Thread-safe.
  */
 final class GatheredLines {
-    /** System property: true if the log has its plain form, which is the one known here. */
+    /** A system property that is true if the log has the plain format, the only one that this class writes. */
     private static final String PLAIN = "pinion.log.plain";
 
     private static final long WAIT_MILLIS = 100;
-    /** From so many on they are written without that wait. */
+    /** A batch of this size is written without delay. */
     private static final int ENOUGH_CHARS = 64 << 10;
-    /** From so many on by who adds one, who then waits for the log. */
+    /** Backpressure: at this size the caller writes the batch itself. */
     private static final int MAX_CHARS = 4 * ENOUGH_CHARS;
 
-    /** The appenders of these write what they get, and add nothing. */
+    /** The appenders of these loggers write their messages verbatim. */
     private final Logger toConsole = LoggerFactory.getLogger("org.pinion.lines.console");
 
     private final Logger toFile = LoggerFactory.getLogger("org.pinion.lines.file");
@@ -46,26 +46,26 @@ final class GatheredLines {
     private final String logger;
     private final StringBuilder console = new StringBuilder();
     private final StringBuilder file = new StringBuilder();
-    /** Held by who writes, to keep the order; lines are added meanwhile. */
+    /** Keeps batches in order. Lines can be added while it is held. */
     private final Object writing = new Object();
 
     private boolean closed;
 
-    /** Lines in the name of a logger, of level info. */
+    /** Creates a writer of INFO lines under the name of a logger. */
     GatheredLines(String logger) {
         this.logger = logger;
     }
 
-    /** Whether the log has the form of these lines. */
+    /** Whether the log is configured with the format that this class writes. */
     static boolean areKnown() {
         return Boolean.getBoolean(PLAIN);
     }
 
     /**
-     * One line more.
+     * Adds a line.
      *
-     * @param timers writes it soon
-     * @param millis when it happened, since 1970
+     * @param timers schedules the write of the batch
+     * @param millis the time of the event, in milliseconds since the epoch
      */
     void add(Scheduler timers, long millis, String line) {
         if (!gather(timers, millis, line)) {
@@ -73,7 +73,7 @@ final class GatheredLines {
         }
     }
 
-    /** False if it cannot be left to the timers. */
+    /** Buffers a line; returns false if the caller must write the batch itself. */
     private synchronized boolean gather(Scheduler timers, long millis, String line) {
         int before = console.length();
         start(console, millis).append(logger, logger.lastIndexOf('.') + 1, logger.length());
@@ -117,7 +117,7 @@ final class GatheredLines {
         }
     }
 
-    /** Writes what is left; lines that come after it are written at once. */
+    /** Writes the remaining lines. Later lines are written immediately. */
     void close() {
         synchronized (this) {
             closed = true;

@@ -26,7 +26,7 @@ import org.pinion.spi.ErrorCode;
 
 /**
  * Delays a streamed response until the request body has been read. nginx stops sending the body as soon as the response
- * begins, so a handler that reports while it reads would wait for ever. For one thread at a time.
+ * begins, so a handler that reports while it reads would wait forever. For one thread at a time.
  */
 final class HeldResponse implements AutoCloseable {
     private static final long MAX_BYTES = 1L << 30;

@@ -29,50 +29,50 @@ import org.pinion.spi.http.HttpSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a listener speaks. */
+/** Configures the protocols of a listener: HTTP/1.1, TLS and HTTP/2. */
 final class HttpProtocols {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
 
-    /** Requests at once on one HTTP/2 connection. */
+    /** Concurrent requests on one HTTP/2 connection. */
     private static final int MAX_STREAMS = 128;
 
-    /** The reference reads this much more than max_header_bytes before it gives up. */
+    /** The reference reads this many bytes beyond max_header_bytes before it rejects a request. */
     private static final int HEADER_SLACK_BYTES = 4096;
 
-    /** No byte in either direction for this long while a request runs: the client is gone. */
+    /** A running request is aborted when no byte is transferred in either direction for this long. */
     private static final Duration STALLED = Duration.ofMinutes(10);
 
     private HttpProtocols() {}
 
     /**
-     * How requests are read.
+     * Returns the settings of the request parser.
      *
-     * @param lineBytes longest request line; 0 = it counts as a header
+     * @param lineBytes the maximum length of the request line; 0 if it counts towards the header limit
      */
     static HttpConfiguration configuration(HttpSettings settings, int lineBytes) {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setSendXPoweredBy(false);
         http.setRequestHeaderSize(headerBytes(settings) + lineBytes);
-        // each connection would keep 100 KB of tables from its second request on, to save a few short strings
+        // the cache would cost each reused connection 100 KB and save only a few short strings
         http.setHeaderCacheSize(0);
         http.setIdleTimeout(STALLED.toMillis());
-        // paths are cleaned and matched here, by the reference's rules
+        // Pinion cleans and matches paths itself, by the reference's rules
         http.setUriCompliance(UriCompliance.UNSAFE);
         return http;
     }
 
-    /** Longest head of a request that is not a long line. */
+    /** The maximum size of a request head, without the allowance for long request lines. */
     static int headerBytes(HttpSettings settings) {
         return settings.maxHeaderBytes() + HEADER_SLACK_BYTES;
     }
 
-    /** HTTP/1.1 and, where the client asks for it, HTTP/2 inside TLS; or plain HTTP/1.1. */
+    /** Returns plain HTTP/1.1, or TLS with HTTP/1.1 and HTTP/2 negotiated by ALPN. */
     static ConnectionFactory[] of(String api, HttpSettings settings, HttpConnectionFactory plain) throws IOException {
         if (settings.tls().isEmpty()) {
             return new ConnectionFactory[] {plain};
         }
-        // as the reference: which name a client uses is no matter, or it could not come by an address
+        // no SNI host check, as in the reference, so that clients can connect by IP address
         plain.getHttpConfiguration().addCustomizer(new SecureRequestCustomizer(false));
         ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory();
         alpn.setDefaultProtocol(plain.getProtocol());
@@ -88,7 +88,7 @@ final class HttpProtocols {
         return new ConnectionFactory[] {new SslConnectionFactory(tls, alpn.getProtocol()), alpn, http2, plain};
     }
 
-    /** Without Jetty's encoder every HTTP/2 connection would end with its first answer. */
+    /** Without Jetty's header encoder, every HTTP/2 connection would fail at its first response. */
     private static boolean encodesHttp2() {
         try {
             return new PreEncodedHttpField("server", "pinion").getEncodedLength(HttpVersion.HTTP_2) > 0;

@@ -40,7 +40,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.observations.OperationListener;
 
-/** Opens listeners on sockets for every {@link HttpApi} that appears and closes them when nobody is left who uses them. */
+/** Opens socket listeners for every registered {@link HttpApi}, and closes them when no API uses them. */
 @Component(
         name = "org.pinion.api.server",
         service = ProblemSource.class,
@@ -53,16 +53,16 @@ public final class HttpServers implements ProblemSource {
     private final InstantSource clock;
     private final Workers closing;
     private final Lane retries;
-    /** Where the APIs are that are reached; guarded by the lock of {@code servers}. */
+    /** The bindings of the APIs that are served; guarded by the lock of {@code servers}. */
     private final Map<HttpApi, Place> places = new IdentityHashMap<>();
 
     private final AbsentApis absent = new AbsentApis();
 
-    /** Hear of every request. */
+    /** Notified of every request. */
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
 
-    /** Opens nothing yet: APIs come by {@link #addApi}. */
+    /** Opens nothing; APIs are bound through {@link #addApi}. */
     @Activate
     public HttpServers(BundleContext bundles, @Reference Executors executors) {
         this.clock = executors.clock();
@@ -71,15 +71,13 @@ public final class HttpServers implements ProblemSource {
         this.servers = new OpenServers(bundles, clock, retries, closing);
     }
 
-    /**
-     * Opens an API's listeners, or lets it share those of others; a failure is logged and published, and it is tried again.
-     */
+    /** Opens an API's listeners or shares those of other APIs. A failure is logged, published and retried. */
     @Reference(name = "apis", cardinality = MULTIPLE, policy = DYNAMIC, unbind = "removeApi", updated = "apiChanged")
     public void addApi(HttpApi api) {
         servers.open(api, before -> opened(api, before));
     }
 
-    /** An API's settings may have changed: listeners that differ are opened again, everything else follows by itself. */
+    /** Reopens the listeners whose settings changed. All other settings apply without that. */
     public void apiChanged(HttpApi api) {
         synchronized (servers) {
             servers.reopen(api);
@@ -90,7 +88,7 @@ public final class HttpServers implements ProblemSource {
         }
     }
 
-    /** Called with the lock of {@code servers}. */
+    /** Binds an API; called under the lock of {@code servers}. */
     private OpenServers.Opened opened(HttpApi api, @Nullable Served before) throws IOException {
         Place old = before instanceof Place place ? place : null;
         List<Multiaddr> alone = new ArrayList<>(api.settings().listen());
@@ -128,7 +126,7 @@ public final class HttpServers implements ProblemSource {
         return new ApiHandler(api, clock, () -> listeners, absent);
     }
 
-    /** The servers of other APIs that listen at some of the addresses, with these. */
+    /** Returns the servers of other APIs that listen at some of the addresses, each with those addresses. */
     private Map<ApiServer, List<Multiaddr>> hosts(HttpApi api, List<Multiaddr> listen) {
         Map<ApiServer, List<Multiaddr>> hosts = new LinkedHashMap<>();
         places.forEach((other, place) -> {
@@ -153,7 +151,7 @@ public final class HttpServers implements ProblemSource {
         }
     }
 
-    /** Whoever shares listeners that are given up finds another place, with the same sockets, before they close. */
+    /** Rebinds the guests of a server that is about to close, so that they take over its sockets. */
     private void moveGuests(Place old) {
         ApiServer server = old.own();
         if (server != null) {
@@ -163,9 +161,9 @@ public final class HttpServers implements ProblemSource {
     }
 
     /**
-     * Listeners of an API alone.
+     * The server that an API owns.
      *
-     * @param failure why they are not what the settings want; null = they are
+     * @param failure why it does not match the settings; null if it does
      */
     private record Own(ApiServer server, @Nullable String failure) {}
 
@@ -176,7 +174,7 @@ public final class HttpServers implements ProblemSource {
             if (before.stream().noneMatch(server -> server.isInTheWayOf(listen))) {
                 throw named(e, api, listen);
             }
-            // for example an IPv4 address of that port, where the IPv6 wildcard is wanted now
+            // for example, the old server holds an IPv4 address of the port that is now wanted for the IPv6 wildcard
             return inPlaceOf(before, api, listen);
         }
     }
@@ -192,21 +190,21 @@ public final class HttpServers implements ProblemSource {
         }
     }
 
-    /** A port that another API has in another way, for example for all addresses. */
+    /** Adds to a bind failure the API that holds the port under another address, such as the wildcard. */
     private IOException named(IOException failure, HttpApi api, List<Multiaddr> listen) {
         for (Map.Entry<HttpApi, Place> other : places.entrySet()) {
             ApiServer server = other.getValue().own();
             if (server != null && !other.getKey().equals(api) && server.isInTheWayOf(listen)) {
                 return new IOException(
                         failure.getMessage() + "; " + other.getKey().name() + " of this peer listens at "
-                                + server.addresses() + ", and who shares an address has to name it in the same way",
+                                + server.addresses() + ", and APIs that share a port must use the same address",
                         failure);
             }
         }
         return failure;
     }
 
-    /** Closes an API's listeners; streams that are still open end with a trailer that says so. */
+    /** Closes an API's listeners. Open streams end with an error trailer. */
     public void removeApi(HttpApi api) {
         synchronized (servers) {
             Place place = places.remove(api);

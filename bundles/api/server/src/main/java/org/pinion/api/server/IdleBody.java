@@ -26,18 +26,18 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.GoDuration;
 
 /**
- * A request's body whose reader does not wait for ever. Only the time counts in which a read waits; a reader that is slow
- * itself is nobody's fault. One timer for each body that is being read, not for each read. Reads are for one thread.
+ * A request body whose reads time out. Only the time in which a read is blocked counts, so a slow handler is not
+ * penalized. There is one timer for each body instead of one for each read. One thread reads.
  */
 final class IdleBody extends FilterInputStream {
     private final long limitNanos;
     private final String limitText;
     private final Scheduler timers;
     private final Consumer<TimeoutException> cut;
-    /** Looks whether a read waits too long; null = there is none. */
+    /** Checks for a blocked read; null if no check is scheduled. */
     private Scheduler.@Nullable Task timer;
 
-    /** When the read began that runs now. */
+    /** When the current read began, in nanoseconds. */
     private long since;
 
     private boolean waiting;
@@ -45,10 +45,10 @@ final class IdleBody extends FilterInputStream {
     private boolean expired;
 
     /**
-     * Watches a body.
+     * Wraps a body.
      *
-     * @param limit longest wait of a read
-     * @param cut has to make the read fail; called on a thread of {@code timers}
+     * @param limit the maximum time that a read may block
+     * @param cut must make the blocked read fail; called on a thread of {@code timers}
      */
     IdleBody(InputStream body, Duration limit, Scheduler timers, Consumer<TimeoutException> cut) {
         super(body);
@@ -85,7 +85,7 @@ final class IdleBody extends FilterInputStream {
         super.close();
     }
 
-    /** The request is over, whether its body was read to the end or not: no timer holds it any longer. Any thread. */
+    /** Cancels the timer because the request has ended, whether or not its body was read. Thread-safe. */
     synchronized void forget() {
         ended = true;
         Scheduler.Task last = timer;
@@ -115,7 +115,7 @@ final class IdleBody extends FilterInputStream {
     }
 
     private String reason() {
-        return "no byte of the request's body came for " + limitText;
+        return "no data of the request body was received for " + limitText;
     }
 
     private void look() {

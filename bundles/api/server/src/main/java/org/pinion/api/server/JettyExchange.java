@@ -32,9 +32,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
 
-/** An exchange over Jetty. For one thread at a time, but {@link #stop} may come from any. */
+/** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop}. */
 final class JettyExchange implements Exchange {
-    /** How long a reader waits for more of a request's body. */
+    /** How long a read waits for more of the request body. */
     private static final Duration BODY_IDLE = Duration.ofMinutes(5);
 
     private Request info;
@@ -44,7 +44,7 @@ final class JettyExchange implements Exchange {
 
     /** Null until the handler begins to read the body. */
     private volatile @Nullable UploadProgress upload;
-    /** What {@link #read} gave last. */
+    /** The chunk that {@link #read} returned last; the next read releases it. */
     private Content.@Nullable Chunk chunk;
 
     private volatile @Nullable String stopped;
@@ -52,7 +52,7 @@ final class JettyExchange implements Exchange {
     private @Nullable Tokens tokens;
     private @Nullable WatchedEndPoint watched;
 
-    /** Makes tokens for one user. */
+    /** Issues tokens for the authenticated user. */
     interface Tokens {
         String token(@Nullable Duration lifetime);
     }
@@ -93,7 +93,7 @@ final class JettyExchange implements Exchange {
         return progress;
     }
 
-    /** The client sends no more of its request: the connection goes, or with HTTP/2 the request only. */
+    /** Aborts a stalled upload: closes the connection, or fails only the stream with HTTP/2. */
     private void cut(TimeoutException reason) {
         ConnectionMetaData connection = request.getConnectionMetaData();
         if (connection.getHttpVersion() == HttpVersion.HTTP_2) {
@@ -120,7 +120,7 @@ final class JettyExchange implements Exchange {
         try {
             readChunk(next);
         } catch (IllegalStateException answered) {
-            // bytes that come after the answer belong to nobody
+            // the response is complete, so the rest of the body is discarded
             next.completeExceptionally(answered);
         }
     }
@@ -192,18 +192,18 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** The caller is known. */
+    /** Sets the token issuer of the authenticated user. */
     void tokens(Tokens source) {
         tokens = source;
     }
 
-    /** Sets the variables of the route that was found. */
+    /** Sets the path variables of the matched route. */
     void variables(Map<String, String> variables) {
         info = new Request(
                 info.method(), info.path(), variables, info.query(), info.headers(), info.rawTarget(), info.remote());
     }
 
-    /** A header of the server itself: it stays when a handler fails and its headers are dropped. */
+    /** Adds a header of the server, which is kept when a handler fails and its headers are dropped. */
     void baseHeader(String name, String value) {
         writer.baseHeader(name, value);
     }
@@ -235,7 +235,7 @@ final class JettyExchange implements Exchange {
         return writer.isCommitted();
     }
 
-    /** Ends the answer after the last write. */
+    /** Ends the response after the last write. */
     void finish(Callback callback) {
         unwatch();
         writer.finish(callback);
@@ -256,7 +256,7 @@ final class JettyExchange implements Exchange {
         return writer.prefersErrorResponse();
     }
 
-    /** While the body was read, its reader saw the client's end. */
+    /** Resumes watching for a disconnect, which the reader of the body would have detected until now. */
     private void watchAgain() {
         WatchedEndPoint socket = watched;
         Runnable task = ending;
@@ -265,7 +265,7 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** What happens to the client from here on is not this request's. */
+    /** Stops watching for a disconnect, which no longer concerns this request. */
     private void unwatch() {
         WatchedEndPoint socket = watched;
         if (socket != null) {
@@ -273,7 +273,7 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** The request is over, in whatever way: what watched its client and its body goes. */
+    /** Releases the disconnect watch, the held response and the body timer when the request has ended. */
     void ended() {
         unwatch();
         writer.close();
@@ -297,8 +297,8 @@ final class JettyExchange implements Exchange {
     }
 
     /**
-     * Makes every later write fail with {@code UNAVAILABLE}, so that the handler ends with a trailer. A read that waits for
-     * the client goes on until the connection is closed.
+     * Makes every later write fail with {@code UNAVAILABLE}, so that the handler ends with an error trailer. A blocked
+     * read continues until the connection is closed.
      */
     void stop(String reason) {
         stopped = reason;
@@ -308,14 +308,14 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** Lets the server itself write an error after {@link #stop}. */
+    /** Allows the server to write an error response after {@link #stop}. */
     void letEnd() {
         stopped = null;
     }
 
     private void refuseCommitted() {
         if (writer.isCommitted()) {
-            throw new IllegalStateException("the answer to " + info.rawTarget() + " was already begun");
+            throw new IllegalStateException("the response to " + info.rawTarget() + " has already begun");
         }
     }
 

@@ -18,8 +18,8 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 
 /**
- * Bounds what long heads of requests take together, from their first byte to the request's end. Short ones are free: the
- * number of connections bounds them. Any thread.
+ * Limits the total size of long request heads, from their first byte to the end of their request. Short heads are not
+ * counted, because the connection limit bounds them. Thread-safe.
  */
 final class LongHeads {
     private static final int FREE_BYTES = 16 << 10;
@@ -27,15 +27,15 @@ final class LongHeads {
     private final Semaphore room;
 
     /**
-     * Bounds them.
+     * Creates a budget.
      *
-     * @param bytes of all heads that are longer than 16 KiB; a request needs several times its head
+     * @param bytes the total for all heads beyond their first 16 KiB; a request needs several times its head in memory
      */
     LongHeads(int bytes) {
         this.room = new Semaphore(bytes);
     }
 
-    /** Bytes that headers took on their way. */
+    /** Returns the size of headers on the wire, in bytes. */
     static long size(HttpFields headers) {
         long bytes = 0;
         for (HttpField field : headers) {
@@ -45,16 +45,16 @@ final class LongHeads {
         return bytes;
     }
 
-    /** The head that comes on one connection. */
+    /** Accounts for the request head on one connection. */
     final class Head {
         private int bytes;
         private int held;
         private int requests;
 
-        /** Counts what was read; false = there is no room for it. */
+        /** Counts bytes that were read; returns false if they exceed the budget. */
         synchronized boolean read(int size) {
             if (requests > 0) {
-                return true; // bytes of a body
+                return true; // these bytes belong to a body
             }
             bytes += size;
             int more = Math.max(0, bytes - FREE_BYTES) - held;
@@ -68,12 +68,12 @@ final class LongHeads {
             return true;
         }
 
-        /** The head is whole. */
+        /** Marks the head as complete. */
         synchronized void begin() {
             requests++;
         }
 
-        /** The request has ended, or the connection. */
+        /** Releases the budget when the request or the connection has ended. */
         synchronized void end() {
             requests = Math.max(0, requests - 1);
             if (requests == 0) {

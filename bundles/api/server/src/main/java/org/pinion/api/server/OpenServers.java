@@ -41,13 +41,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The servers of APIs that are open; each is published as {@link HttpListening}. What cannot be opened is tried again until
- * it can, and meanwhile the API's server of before goes on. Any thread; changes come one after another.
+ * Tracks the open server of each API and publishes it as {@link HttpListening}. A server that cannot be opened is
+ * retried with exponential backoff, while the API's previous server keeps running. Thread-safe.
  */
 final class OpenServers implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
 
-    /** A request that is still open then, when listeners are opened again, ends with a trailer that says so. */
+    /** How long a replaced server drains. Requests that are still open after that end with an error trailer. */
     private static final Duration LONGEST = Duration.ofMinutes(30);
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
@@ -61,10 +61,10 @@ final class OpenServers implements ProblemSource {
     private volatile List<Problem> problems = List.of();
 
     /**
-     * No servers yet.
+     * Creates an empty registry.
      *
-     * @param retries where what failed is tried again; the caller closes it
-     * @param background closes servers that nobody uses any more
+     * @param retries runs the retries; the caller closes it
+     * @param background closes drained servers
      */
     OpenServers(BundleContext bundles, InstantSource clock, Lane retries, Executor background) {
         this.bundles = bundles;
@@ -80,16 +80,16 @@ final class OpenServers implements ProblemSource {
         entry.change();
     }
 
-    /** Opens an API's server again if its settings want other listeners now; requests that are open finish first. */
+    /** Reopens an API's server if its listener settings changed. The open requests finish on the old server. */
     synchronized void reopen(HttpApi api) {
         Entry entry = entries.get(api);
         if (entry != null && !entry.isAsWanted()) {
-            LOG.info("{} (HTTP): its listeners are opened again with changed settings", api.name());
+            LOG.info("{} (HTTP): reopening its listeners with the changed settings", api.name());
             entry.change();
         }
     }
 
-    /** Opens an API's server again, whatever its settings. */
+    /** Reopens an API's server even if its settings are unchanged. */
     synchronized void again(HttpApi api) {
         Entry entry = entries.get(api);
         if (entry != null) {
@@ -97,12 +97,12 @@ final class OpenServers implements ProblemSource {
         }
     }
 
-    /** What could not be opened is tried now: what was in its way may be gone. */
+    /** Retries all failed servers now, because a conflicting listener may have closed. */
     synchronized void retry() {
         List.copyOf(entries.values()).forEach(this::tryAgain);
     }
 
-    /** Whether there is a server for an API, or one is tried. */
+    /** Whether an API is registered, even if its server could not be opened. */
     synchronized boolean has(HttpApi api) {
         return entries.containsKey(api);
     }
@@ -131,7 +131,7 @@ final class OpenServers implements ProblemSource {
         return problems;
     }
 
-    /** What a server cannot change while it listens. */
+    /** The settings that a server cannot change while it listens. */
     private record Listeners(
             List<Multiaddr> listen,
             Optional<HttpSettings.Tls> tls,
@@ -152,34 +152,34 @@ final class OpenServers implements ProblemSource {
         }
     }
 
-    /** Makes a server. */
+    /** Opens the server of one API. */
     interface Opener {
         /**
-         * Opens a server with the settings of now, or fails and leaves the one before as it is.
+         * Opens a server with the current settings. On failure the previous server is unchanged.
          *
-         * @param before what serves now; null = nothing
+         * @param before the previous server; null if there is none
          */
         Opened open(@Nullable Served before) throws IOException;
     }
 
     /**
-     * A server.
+     * An opened server.
      *
-     * @param failure why it is not what the settings want; null = it is
+     * @param failure why it does not match the settings; null if it does
      */
     record Opened(Served server, @Nullable String failure) {}
 
-    /** One API; guarded by the lock of all. */
+    /** The state of one API; guarded by the lock of the registry. */
     private final class Entry {
         private final HttpApi api;
         private final Opener opener;
         private @Nullable Served server;
-        /** What was tried last. */
+        /** The settings of the last attempt. */
         private @Nullable Listeners tried;
 
         private @Nullable Problem failure;
         private Duration pause = FIRST_PAUSE;
-        /** When it is tried again. */
+        /** The scheduled retry. */
         private Cancellable next = () -> {};
 
         private @Nullable HttpListening published;
@@ -199,7 +199,8 @@ final class OpenServers implements ProblemSource {
             Listeners wanted = Listeners.of(api.settings());
             if (!wanted.equals(tried)) {
                 pause = FIRST_PAUSE;
-                published = null; // whoever changed the settings waits to hear of it, whatever it is
+                // the caller that changed the settings waits for a new publication, even an equal one
+                published = null;
             }
             tried = wanted;
             try {
@@ -225,10 +226,10 @@ final class OpenServers implements ProblemSource {
             if (reason == null) {
                 failure = null;
             } else {
-                String text = "API " + api.name() + " cannot be opened as its settings say"
-                        + (addresses.isEmpty() ? "" : " and goes on at " + addresses) + ": " + reason;
+                String text = "API " + api.name() + " cannot listen as configured"
+                        + (addresses.isEmpty() ? "" : " and keeps listening at " + addresses) + ": " + reason;
                 if (last == null || !last.text().equals(text)) {
-                    LOG.error("api={} cannot be opened: {}; it is tried again", api.name(), reason);
+                    LOG.error("api={} cannot be opened: {}; retrying", api.name(), reason);
                     failure = new Problem("api-not-listening", text, clock.instant());
                 }
                 next = retries.schedule(pause, () -> tryAgain(this));
@@ -278,7 +279,7 @@ final class OpenServers implements ProblemSource {
         }
     }
 
-    /** Lets go of what nobody took over at once, and of the rest when nobody is served any more. */
+    /** Releases the sockets that no successor took over, and closes the server when its requests have ended. */
     private void drain(Served server) {
         server.drain()
                 .orTimeout(LONGEST.toSeconds(), TimeUnit.SECONDS)

@@ -35,20 +35,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An open socket of an API. It belongs to no server: when an API's settings change, its next server takes over the sockets
- * whose addresses stay, so that no connection is refused meanwhile. Any thread.
+ * A bound server socket that can outlive its server. When an API's settings change, the next server takes over the
+ * sockets whose addresses are unchanged, so that no connection is refused. Thread-safe.
  */
 final class OpenSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final int MAX_WAITING = 512;
-    /** The bits of a file's mode that say what it is, and what they are for a socket; Java has no name for it. */
+    /** {@code S_IFMT} and {@code S_IFSOCK} of a file mode, for which Java has no constants. */
     private static final int FILE_TYPE = 0170000;
 
     private static final int SOCKET = 0140000;
 
     private final ListenSocket wanted;
     private final ServerSocketChannel channel;
-    /** Of a unix socket; null = TCP. */
+    /** The file of a unix socket; null for TCP. */
     private final @Nullable Path file;
 
     private OpenSocket(ListenSocket wanted, ServerSocketChannel channel, @Nullable Path file) {
@@ -58,10 +58,10 @@ final class OpenSocket implements AutoCloseable {
     }
 
     /**
-     * The sockets for listen addresses, all or none.
+     * Opens the sockets for listen addresses, all or none.
      *
-     * @param before open ones; those that fit are in the result, too, and none of them is closed
-     * @throws IOException if one cannot be opened; the message names its address
+     * @param before sockets that are already open; matching ones are reused, and none is closed
+     * @throws IOException if a socket cannot be opened; the message names its address
      */
     static List<OpenSocket> open(List<Multiaddr> addresses, List<OpenSocket> before) throws IOException {
         List<OpenSocket> all = new ArrayList<>();
@@ -99,13 +99,13 @@ final class OpenSocket implements AutoCloseable {
         }
     }
 
-    /** A socket that nobody listens on is replaced, as a program that was killed leaves it behind. */
+    /** Replaces a stale socket file, such as one that a killed process left behind. */
     private static OpenSocket openUnix(ListenSocket wanted, Path file) throws IOException {
         UnixDomainSocketAddress address = UnixDomainSocketAddress.of(file);
         if (Files.exists(file)) {
             if (!isSocket(file)) {
                 throw new IOException(
-                        "bind: " + file + " is there and is no socket; move it away or change the address");
+                        "bind: " + file + " exists and is not a socket; move it or change the address");
             }
             if (answers(address)) {
                 throw new IOException("bind: address already in use; stop the program that has it");
@@ -157,12 +157,12 @@ final class OpenSocket implements AutoCloseable {
         return String.valueOf(failure.getMessage());
     }
 
-    /** Port 0 is another port each time. */
+    /** A request for port 0 also matches, so that the port does not change. */
     private boolean isFor(ListenSocket other) {
         return channel.isOpen() && (wanted.equals(other) || addresses().equals(other.serves()));
     }
 
-    /** Whether a socket for one of those addresses may fail because of this one. */
+    /** Whether this socket may prevent binding one of the addresses. */
     boolean isInTheWayOf(List<Multiaddr> addresses) {
         String port = port(addresses().get(0));
         return file == null
@@ -173,7 +173,7 @@ final class OpenSocket implements AutoCloseable {
         return address.value("tcp").orElse("");
     }
 
-    /** The listen addresses that it serves, with the real port. */
+    /** The listen addresses that this socket serves, with the actual port. */
     List<Multiaddr> addresses() {
         return wanted.serves().stream().map(this::real).toList();
     }
@@ -194,9 +194,9 @@ final class OpenSocket implements AutoCloseable {
     }
 
     /**
-     * The listen address, with the real port, that a connection came to; empty if nobody listens there.
+     * Returns the listen address, with the actual port, that accepts a connection; empty if none does.
      *
-     * @param near the connection's end on this machine
+     * @param near the local address of the connection
      */
     Optional<Multiaddr> at(@Nullable SocketAddress near) {
         return near instanceof InetSocketAddress ip

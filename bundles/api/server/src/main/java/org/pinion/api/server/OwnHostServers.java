@@ -40,7 +40,7 @@ import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.observations.OperationListener;
 
-/** Serves the APIs that have a libp2p host of their own on it, outside the cluster's private network. */
+/** Serves each API that is configured with its own libp2p host, outside the cluster's private network. */
 @Component(
         name = "org.pinion.api.server.ownhost",
         service = ProblemSource.class,
@@ -54,11 +54,11 @@ public final class OwnHostServers implements ProblemSource {
     private final Lane retries;
     private final HostFactory hosts;
 
-    /** Hear of every request. */
+    /** Notified of every request. */
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
 
-    /** Opens nothing yet: APIs come by {@link #addApi}. */
+    /** Opens nothing; APIs are bound through {@link #addApi}. */
     @Activate
     public OwnHostServers(BundleContext bundles, @Reference Executors executors, @Reference HostFactory hosts) {
         this.clock = executors.clock();
@@ -67,7 +67,7 @@ public final class OwnHostServers implements ProblemSource {
         this.hosts = hosts;
     }
 
-    /** Opens an API's host, if it wants one; a failure is logged and published, and it is tried again. */
+    /** Opens an API's host, if it has one configured. A failure is logged, published and retried. */
     @Reference(name = "apis", cardinality = MULTIPLE, policy = DYNAMIC, unbind = "removeApi", updated = "apiChanged")
     public void addApi(HttpApi api) {
         if (api.settings().ownHost().isPresent()) {
@@ -75,7 +75,7 @@ public final class OwnHostServers implements ProblemSource {
         }
     }
 
-    /** Another identity, or other addresses, need another host. */
+    /** Replaces the host if its identity or addresses changed. */
     public void apiChanged(HttpApi api) {
         if (api.settings().ownHost().isEmpty()) {
             servers.close(api);
@@ -120,7 +120,7 @@ public final class OwnHostServers implements ProblemSource {
         if (own.equals(old.own)) {
             return new OpenServers.Opened(old, null);
         }
-        // two hosts cannot have one identity or one address, so the old one goes first and comes back if it must
+        // two hosts cannot share an identity or address, so the old one closes first and is restored on failure
         old.close();
         try {
             return new OpenServers.Opened(serve(api, own), null);

@@ -23,7 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.http.HeaderValue.Percent;
 
-/** Pure functions on request targets. */
+/** Encodes, normalizes and parses the path and query of a request. */
 final class Paths {
     private static final String KEPT = "-_.~!$&'()*+,;=:@/";
 
@@ -43,7 +43,7 @@ final class Paths {
         return out.toString();
     }
 
-    /** The path without empty segments, {@code .} and {@code ..}; a final slash stays. */
+    /** Removes empty segments, {@code .} and {@code ..} from a path, and keeps a trailing slash. */
     static String clean(String path) {
         if (!path.contains("//") && !path.contains("/.") && path.startsWith("/")) {
             return path;
@@ -60,7 +60,7 @@ final class Paths {
         return path.endsWith("/") && cleaned.length() > 1 ? cleaned + "/" : cleaned;
     }
 
-    /** Decoded parameters in order; pairs that cannot be decoded are left out, as in the reference. */
+    /** Decodes the query parameters in order. Malformed pairs are skipped, as in the reference. */
     static Map<String, List<String>> query(@Nullable String raw) {
         if (raw == null || raw.isEmpty()) {
             return Map.of();

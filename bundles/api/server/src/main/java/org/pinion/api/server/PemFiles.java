@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.TextFile;
 import org.pinion.spi.http.HttpSettings;
 
-/** Certificates and keys in PEM files, in every form that OpenSSL writes. */
+/** Reads certificates and keys from PEM files, in every format that OpenSSL writes. */
 final class PemFiles {
     private static final long MAX_BYTES = 1 << 20;
     private static final String CERTIFICATE = "CERTIFICATE";
@@ -51,10 +51,10 @@ final class PemFiles {
     private PemFiles() {}
 
     /**
-     * Reads certificate chain and key.
+     * Reads a certificate chain and its key into an in-memory key store.
      *
-     * @param password what the entry is kept under, in memory
-     * @throws IOException if they cannot be read or do not belong together; the message names the file
+     * @param password protects the entry in the key store
+     * @throws IOException if the files cannot be read or do not match; the message names the file
      */
     static KeyStore keyStore(HttpSettings.Tls files, char[] password) throws IOException {
         Certificate[] chain = chain(files.certificate());
@@ -64,7 +64,7 @@ final class PemFiles {
                 throw failed("the key in " + files.key() + " is not that of the first certificate in "
                         + files.certificate());
             }
-            // as the reference, it takes chains in any order; PKCS12 does not
+            // JKS accepts a chain in any order, as the reference does; PKCS12 does not
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, password);
             store.setKeyEntry("api", key, password, chain);
@@ -126,7 +126,7 @@ final class PemFiles {
                 : found instanceof PrivateKeyInfo plain ? plain : null;
         if (info == null) {
             throw failed("the key in " + file
-                    + " is protected by a password, which nobody can type when the peer starts;"
+                    + " is protected by a password, which the peer cannot prompt for;"
                     + " write it without one, readable by the peer's user only: openssl pkey -in " + file + " -out "
                     + "plain.pem");
         }
@@ -154,7 +154,7 @@ final class PemFiles {
         return text;
     }
 
-    /** The blocks are ASCII; what stands around them may be in any encoding. */
+    /** PEM blocks are ASCII, but the text around them may have any encoding. */
     private static String decode(byte[] bytes) {
         String text;
         try {
@@ -162,7 +162,7 @@ final class PemFiles {
         } catch (IllegalArgumentException olderEncoding) {
             text = new String(bytes, StandardCharsets.ISO_8859_1);
         }
-        // files that were joined have more marks
+        // concatenated files can contain several byte order marks
         return text.replace(BYTE_ORDER_MARK, "");
     }
 
@@ -174,7 +174,7 @@ final class PemFiles {
         return new IOException("error loading TLS certificate/key: " + reason, cause);
     }
 
-    /** Blocks of some types; others, and the text around them, are skipped. */
+    /** A parser that skips PEM blocks of unwanted types and the text around them. */
     private static final class Blocks extends PEMParser {
         private final Predicate<String> wanted;
 

@@ -21,18 +21,17 @@ import org.pinion.api.server.ApiServer.Stay;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
- * Where an API is reached by sockets: listeners of its own, and those of other APIs that it shares.
+ * The sockets at which an API is served: its own server, and the servers of other APIs whose addresses it shares.
  *
- * @param own null = it only shares
- * @param guest answers where it shares; null = it does not
+ * @param own null if the API only shares addresses
+ * @param guest the handler at the shared addresses; null if there are none
  */
 record Place(@Nullable ApiServer own, @Nullable ApiHandler guest, List<Stay> stays) implements Served {
-    /** Copies the list. */
     Place {
         stays = List.copyOf(stays);
     }
 
-    /** Whose open sockets the API's next place may take over: what is its own, and of hosts that go. */
+    /** The servers whose sockets the API's next binding may take over: its own, and shared ones that are leaving. */
     List<ApiServer> left() {
         List<ApiServer> left = new ArrayList<>();
         if (own != null) {
@@ -42,7 +41,7 @@ record Place(@Nullable ApiServer own, @Nullable ApiHandler guest, List<Stay> sta
         return left;
     }
 
-    /** Whether it shares an address with an API whose settings or routes do not go with its own any more. */
+    /** Whether the API shares an address with one whose settings or routes now conflict with its own. */
     boolean isObstructed() {
         ApiHandler api = guest;
         return api != null

@@ -26,7 +26,7 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers requests that Jetty itself refuses, for example with oversized headers: one line of plain text. */
+/** Sends one line of plain text for requests that Jetty itself rejects, such as those with oversized headers. */
 final class PlainErrors extends ErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final HttpField PLAIN = new HttpField(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
@@ -36,9 +36,9 @@ final class PlainErrors extends ErrorHandler {
     private final BooleanSupplier stopping;
 
     /**
-     * Makes them for one API.
+     * Creates the error handler of one API.
      *
-     * @param stopping whether the API goes: what fails then is no fault of the server
+     * @param stopping whether the API is stopping, in which case a failure is reported as 503 instead of 500
      */
     PlainErrors(String api, BooleanSupplier stopping) {
         this.api = api;

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Certificate and key of an API. Files that changed are read again before the next connection's handshake; when they
- * cannot be used, the last good pair stays and the reason is logged once. Any thread.
+ * The TLS certificate and key of an API. Changed files are reloaded before the next handshake. If they are unusable,
+ * the last good pair stays in use and the reason is logged once. Thread-safe.
  */
 final class ReloadingTls extends SslContextFactory.Server {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
@@ -80,7 +80,7 @@ final class ReloadingTls extends SslContextFactory.Server {
         }
     }
 
-    /** What tells that a file was changed. */
+    /** The modification times and sizes by which a change of the files is detected. */
     private record Stamp(FileTime certificate, long certificateBytes, FileTime key, long keyBytes) {
         static Stamp of(HttpSettings.Tls files) {
             return new Stamp(

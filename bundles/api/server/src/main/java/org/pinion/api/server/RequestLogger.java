@@ -42,25 +42,25 @@ import org.pinion.spi.observations.Span;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One line per request in the common log format, to a file or to a logger at level info. Any thread. */
+/** Writes one line per request in the Common Log Format, to a file or to a logger at INFO. Thread-safe. */
 final class RequestLogger implements AutoCloseable {
-    /** Attribute of a request whose lines go to another logger than the server's. */
+    /** A request attribute: the request logger of a guest API, which replaces that of the server. */
     static final String ATTRIBUTE = RequestLogger.class.getName();
 
     private static final SecondText TIME =
             new SecondText(DateTimeFormatter.ofPattern("dd/MMM/yyyy:HH:mm:ss Z", Locale.ENGLISH)
                     .withZone(ZoneId.systemDefault()));
 
-    /** Lists of thousands of CIDs come in request lines, too. */
+    /** Longer targets are truncated; a request line can list thousands of CIDs. */
     private static final int MAX_TARGET_CHARS = 8192;
 
-    /** Attribute of a request: the name of the route that took it. */
+    /** A request attribute: the name of the matched route. */
     static final String ROUTE = RequestLogger.class.getName() + ".route";
 
-    /** Attribute of a request: where it stands in a trace. */
+    /** A request attribute: the tracing span. */
     static final String SPAN = RequestLogger.class.getName() + ".span";
 
-    /** Attribute of a connection: what {@link #remote} said. */
+    /** A connection attribute that caches the result of {@link #remote}. */
     private static final String REMOTE = RequestLogger.class.getName() + ".remote";
 
     private final String api;
@@ -72,10 +72,10 @@ final class RequestLogger implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Opens the file at its end; an absent one is made.
+     * Opens the log file for appending, and creates it if necessary.
      *
-     * @param listeners hear of every request
-     * @throws IOException if it cannot be written; the message names it
+     * @param listeners notified of every request
+     * @throws IOException if the file cannot be written; the message names it
      */
     RequestLogger(String api, Optional<Path> path, Supplier<List<OperationListener>> listeners) throws IOException {
         this.api = api;
@@ -146,7 +146,7 @@ final class RequestLogger implements AutoCloseable {
         return ended.in(span, String.valueOf(request.getHttpURI().getPath()));
     }
 
-    /** Who asks: an IP address in its usual form, or what the socket says. */
+    /** Returns the client's IP address in canonical form, or else the socket's description of it. */
     static String remote(Request request) {
         ConnectionMetaData connection = request.getConnectionMetaData();
         if (connection.getAttribute(REMOTE) instanceof String known) {
@@ -169,7 +169,7 @@ final class RequestLogger implements AutoCloseable {
         return Request.getRemoteAddr(request);
     }
 
-    /** Control characters and quotes would let a client forge lines. */
+    /** Escapes control characters and quotes, with which a client could forge log lines. */
     private static String target(@Nullable String raw) {
         if (raw == null) {
             return "-";
@@ -190,7 +190,7 @@ final class RequestLogger implements AutoCloseable {
 
     private synchronized void append(BufferedWriter out, String line) {
         if (closed) {
-            return; // refused on a connection that outlives its API
+            return; // the request was refused on a connection that outlived its API
         }
         try {
             out.write(line);

@@ -43,7 +43,7 @@ import org.pinion.spi.http.StreamEnd;
 final class ResponseWriter implements AutoCloseable {
     static final String STREAM_ERROR = "X-Stream-Error";
 
-    /** Headers that the server sets first. */
+    /** Headers that the server sets itself, and that a handler's value replaces. */
     private static final Set<String> ONCE = Set.of("server", "date");
 
     private record Header(String name, String value) {}
@@ -301,7 +301,7 @@ final class ResponseWriter implements AutoCloseable {
         }
     }
 
-    /** Header values travel as Latin-1; UTF-8 bytes go through unchanged, line breaks become blanks. */
+    /** Encodes a header value for Jetty, which sends Latin-1: UTF-8 bytes are preserved, line breaks become spaces. */
     private static String wire(String value) {
         int plain = 0;
         while (plain < value.length() && value.charAt(plain) >= ' ' && value.charAt(plain) < 128) {

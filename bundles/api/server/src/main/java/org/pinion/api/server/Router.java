@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.http.Route;
 
-/** Finds the route of a request. Immutable. */
+/** Matches requests to routes. Immutable. */
 final class Router {
     private final List<Entry> entries;
     private final Map<String, List<Entry>> byMethod;
@@ -40,9 +40,9 @@ final class Router {
     }
 
     /**
-     * Looks for a route.
+     * Finds the route of a request.
      *
-     * @param path decoded and cleaned
+     * @param path the decoded and normalized path
      */
     Match find(String method, String path) {
         String[] segments = segments(path);
@@ -52,8 +52,8 @@ final class Router {
                 return new Match(entry.route, variables, false);
             }
         }
-        // The reference forgets "wrong method" when a later route has that method on another path: its 404 and 405
-        // answers follow from this.
+        // The reference discards a method mismatch when a later route has that method on another path. That decides
+        // between 404 and 405.
         boolean wrongMethod = false;
         for (Entry entry : entries) {
             wrongMethod = !entry.route.method().equals(method) && (wrongMethod || entry.match(segments) != null);
@@ -72,7 +72,9 @@ final class Router {
                 .collect(Collectors.joining(", "));
     }
 
-    /** How many segments of a path, from its beginning, stand in a route; what no route fits belongs to the nearest API. */
+    /**
+     * Returns the most leading path segments that any route shares. An unmatched request goes to the API with the most.
+     */
     int nearness(String path) {
         String[] segments = segments(path);
         int nearest = 0;
@@ -88,7 +90,9 @@ final class Router {
         return nearest;
     }
 
-    /** Two routes, of this router and of another, that could both answer one request; empty if there are none. */
+    /**
+     * Describes a route of this router and one of another that could match the same request; empty if there are none.
+     */
     Optional<String> clash(Router other) {
         for (Entry mine : entries) {
             for (Entry theirs : other.entries) {
@@ -116,11 +120,11 @@ final class Router {
     }
 
     /**
-     * What was found.
+     * The result of a lookup.
      *
-     * @param route null = none
-     * @param variables decoded variables of the path
-     * @param wrongMethod whether the path is known with other methods only
+     * @param route the matched route; null if there is none
+     * @param variables the decoded path variables
+     * @param wrongMethod whether the path matches only routes with other methods
      */
     record Match(@Nullable Route route, Map<String, String> variables, boolean wrongMethod) {}
 

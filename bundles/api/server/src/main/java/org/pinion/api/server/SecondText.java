@@ -16,19 +16,19 @@ package org.pinion.api.server;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 
-/** Times as text, made once for each second: requests come by thousands in one. Any thread. */
+/** Formats a timestamp once per second, because thousands of requests can share it. Thread-safe. */
 final class SecondText {
     private final DateTimeFormatter format;
     private volatile Known last = new Known(Long.MIN_VALUE, "");
 
     private record Known(long second, String text) {}
 
-    /** Texts in a form that tells no parts of seconds. */
+    /** The format must not contain fractions of a second. */
     SecondText(DateTimeFormatter format) {
         this.format = format;
     }
 
-    /** The text of a second since 1970. */
+    /** Formats a number of seconds since the epoch. */
     String of(long second) {
         Known known = last;
         if (known.second != second) {

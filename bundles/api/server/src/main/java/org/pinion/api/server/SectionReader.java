@@ -24,13 +24,13 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 
-/** Reads the listener settings of an API's section. Any thread. */
+/** Reads the listener settings of an API's section. Thread-safe. */
 @Component(name = "org.pinion.api.server.sections", configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class SectionReader implements HttpSettingsReader {
     private final Secrets secrets;
     private final PeerFolder folder;
 
-    /** Credentials and keys come from {@code secrets}; relative paths begin in the peer's folder. */
+    /** Credentials and keys come from {@code secrets}; relative paths are resolved against the peer's folder. */
     @Activate
     public SectionReader(@Reference Secrets secrets, @Reference PeerFolder folder) {
         this.secrets = secrets;

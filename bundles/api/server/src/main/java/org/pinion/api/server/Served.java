@@ -17,19 +17,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.ipld.multiformats.Multiaddr;
 
-/** An API that is reached somewhere. Any thread. */
+/** The listeners at which one API is served. Thread-safe. */
 interface Served extends AutoCloseable {
-    /** Where, with the real ports. */
+    /** The listen addresses, with the actual ports. */
     List<Multiaddr> addresses();
 
     /**
-     * Lets go of its addresses, so that others can have them; requests that are open go on. The caller closes it in the end.
+     * Releases the addresses and lets open requests continue. The caller must still call {@link #close}.
      *
-     * @return completes when the requests of now have ended
+     * @return completes when the requests that are running now have ended
      */
     CompletableFuture<Void> drain();
 
-    /** Closes listeners, ends open streams with the reason, and waits a moment for them. */
+    /** Closes the listeners, ends open streams with an error, and waits briefly for them. */
     @Override
     void close();
 }

@@ -30,11 +30,11 @@ import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
 
 /**
- * Gives each request to the API that it is for: the server's own, which is reached at all of its addresses, or a guest at
- * the address that the request came to. Any thread.
+ * Dispatches each request to its API: the one that owns the server and is served at all of its addresses, or a guest
+ * that shares the request's address. Thread-safe.
  *
- * <p>Jetty calls this handler on the selector thread. Only a {@link NonBlockingHandler} is started there; every other request
- * goes to the {@link RequestWorkers}, or gets 503 if their queue is full.
+ * <p>Jetty calls this handler on the selector thread. Only a {@link NonBlockingHandler} is started there; every other
+ * request goes to the {@link RequestWorkers}, or gets 503 if their queue is full.
  */
 final class SharedHandler extends Handler.Abstract.NonBlocking implements RequestLog {
     /** Attribute of a request: the thread that completed it, if that thread may block. */
@@ -45,7 +45,7 @@ final class SharedHandler extends Handler.Abstract.NonBlocking implements Reques
     private final FirstRequestDeadline deadline;
     private volatile List<Guest> guests = List.of();
 
-    /** Another API, at some of the server's addresses. */
+    /** Another API that shares some of the server's addresses. */
     record Guest(ApiHandler api, List<Multiaddr> addresses) {
         Guest {
             addresses = List.copyOf(addresses);
@@ -188,7 +188,7 @@ final class SharedHandler extends Handler.Abstract.NonBlocking implements Reques
         return api.takesTheRest() ? Integer.MAX_VALUE - 1 : api.router().nearness(path);
     }
 
-    /** Why an API cannot be reached at an address of this server; null if nothing is in the way. */
+    /** Returns why an API cannot share these addresses of the server, or null if it can. */
     @Nullable
     String obstacle(ApiHandler coming, List<Multiaddr> addresses) {
         String reason = Sharing.obstacle(own, coming);

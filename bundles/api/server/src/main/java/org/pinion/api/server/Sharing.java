@@ -19,9 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.http.HttpApi;
 
-/** Whether two APIs can share an address. Pure. */
+/** Decides whether two APIs can share an address. */
 final class Sharing {
-    /** What belongs to a connection, before anybody knows which API it is for; by the keys of service.json. */
+    /** The settings that apply to a connection before its API is known, by their keys in service.json. */
     private static final Map<String, Function<HttpApi, Object>> CONNECTION = new LinkedHashMap<>();
 
     static {
@@ -35,21 +35,21 @@ final class Sharing {
 
     private Sharing() {}
 
-    /** Why they cannot; null if they can. */
+    /** Returns why the APIs cannot share an address, or null if they can. */
     static @Nullable String obstacle(ApiHandler there, ApiHandler coming) {
         String name = there.api().name();
         for (Map.Entry<String, Function<HttpApi, Object>> one : CONNECTION.entrySet()) {
             if (!one.getValue().apply(there.api()).equals(one.getValue().apply(coming.api()))) {
-                return name + " is there with another " + one.getKey() + "; give "
+                return name + " listens there with a different " + one.getKey() + "; give "
                         + coming.api().name() + " the same, or an address of its own";
             }
         }
         String clash = there.takesTheRest() && coming.takesTheRest()
-                ? "all that no route fits"
+                ? "all unmatched requests"
                 : there.router().clash(coming.router()).orElse(null);
         return clash == null
                 ? null
-                : name + " is there and answers " + clash + ", as "
+                : name + " listens there and serves " + clash + ", as "
                         + coming.api().name() + " does; give one of them another address";
     }
 }

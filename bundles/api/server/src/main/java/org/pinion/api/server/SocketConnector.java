@@ -37,7 +37,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Jetty's connector for a socket that is open already, TCP or unix, and that outlives it. */
+/** A Jetty connector for a TCP or unix socket that is already bound and outlives the connector. */
 final class SocketConnector extends AbstractConnector {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
     private static final long TURN_MILLIS = 2000;
@@ -62,7 +62,7 @@ final class SocketConnector extends AbstractConnector {
         accepting = selectors.acceptor(listener.channel());
     }
 
-    /** The listen address that a request came to; empty if it came in another way than by a socket. */
+    /** Returns the listen address of a request; empty if it did not arrive on a socket. */
     static Optional<Multiaddr> address(Request request) {
         ConnectionMetaData connection = request.getConnectionMetaData();
         return connection.getConnector() instanceof SocketConnector sockets
@@ -70,7 +70,7 @@ final class SocketConnector extends AbstractConnector {
                 : Optional.empty();
     }
 
-    /** Takes no more connections; returns when the socket can be closed, or is another connector's alone. */
+    /** Stops accepting connections. On return the socket can be closed or used by another connector. */
     void stopAccepting() {
         Closeable acceptor = accepting;
         if (acceptor == null) {
@@ -79,18 +79,18 @@ final class SocketConnector extends AbstractConnector {
         accepting = null;
         IO.close(acceptor);
         for (ManagedSelector selector : getContainedBeans(ManagedSelector.class)) {
-            awaitTurn(selector); // it may have been on its way to a select that does not see it yet
+            awaitTurn(selector); // the first update may have run before the select that deregisters the channel
             awaitTurn(selector);
         }
     }
 
-    /** A channel that is closed keeps its address until its selector has taken notice. */
+    /** Waits for one pass of the selector, because a closed channel keeps its address until it is deregistered. */
     private static void awaitTurn(ManagedSelector selector) {
         CountDownLatch turned = new CountDownLatch(1);
         selector.submit(now -> turned.countDown());
         try {
             if (!turned.await(TURN_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.debug("a selector is slow to let go of its listener");
+                LOG.debug("a selector is slow to release its listener");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Stream;
 
-/** Jetty's connector for the streams of a libp2p host; a stream is a connection. */
+/** A Jetty connector that treats each stream of a libp2p host as a connection. */
 final class StreamConnector extends AbstractConnector {
-    /** Ordinary HTTP/1.1 on a stream, as the reference's clients and go-libp2p-http speak it. */
+    /** Plain HTTP/1.1 on a stream, as used by the reference's clients and go-libp2p-http. */
     static final String PROTOCOL = "/libp2p-http";
 
     private final Host host;
@@ -47,7 +47,7 @@ final class StreamConnector extends AbstractConnector {
         super.doStop();
     }
 
-    /** On the event loop: what Jetty does with a new connection may read files or wait. */
+    /** Leaves the event loop, because Jetty may block or read files when it opens a connection. */
     private void take(Stream stream) {
         try {
             getExecutor().execute(() -> serve(stream));

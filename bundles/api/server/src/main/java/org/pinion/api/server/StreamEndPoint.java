@@ -28,8 +28,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Stream;
 
 /**
- * A libp2p stream as Jetty's end of a connection. At most one read and one write of {@value #WRITE_BYTES} bytes are under
- * way, so that the stream's flow control holds back who writes. Jetty's threads and the stream's event loop.
+ * A Jetty end point on a libp2p stream. At most one read and one write of {@value #WRITE_BYTES} bytes are in flight, so
+ * the stream's flow control applies backpressure. Used by Jetty's threads and the stream's event loop.
  */
 class StreamEndPoint extends AbstractEndPoint {
     private static final int WRITE_BYTES = 64 << 10;
@@ -186,7 +186,7 @@ class StreamEndPoint extends AbstractEndPoint {
         completeWrite();
     }
 
-    /** Not on the event loop: it may go on to build the next part of an answer. */
+    /** Runs off the event loop, because the completion may build the next part of the response. */
     private void completeWrite() {
         executor.execute(() -> getWriteFlusher().completeWrite());
     }
@@ -197,14 +197,14 @@ class StreamEndPoint extends AbstractEndPoint {
         super.doShutdownOutput();
     }
 
-    /** Never a reset: it would overtake an answer that is still on its way. A broken one lacks its end, as HTTP tells. */
+    /** Never resets, because a reset would overtake a response in flight. HTTP framing reveals a truncated response. */
     @Override
     protected void doClose() {
         stream.close();
         super.doClose();
     }
 
-    /** The request log shows the caller's peer id where it shows the caller's IP address otherwise. */
+    /** Makes the request log show the client's peer id in place of an IP address. */
     static final class PeerAddress extends SocketAddress {
         private static final long serialVersionUID = 1;
         private final String id;

@@ -33,8 +33,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON web token whose signature is an HMAC by the JDK. Token libraries refuse keys shorter than the digest, but here
- * the key is a user's password, as in the reference. Immutable.
+ * A JSON Web Token signed with the JDK's HMAC. Token libraries reject keys shorter than the digest, but here the key is
+ * a user's password, as in the reference. Immutable.
  *
  * @spec RFC 7519; RFC 7515 "Compact Serialization"; RFC 7518 "HMAC with SHA-2 Functions"
  */
@@ -60,9 +60,9 @@ final class Token {
     }
 
     /**
-     * Reads a token without believing it.
+     * Parses a token without verifying it.
      *
-     * @throws IllegalArgumentException if it is none, or has another kind of signature
+     * @throws IllegalArgumentException if it is malformed or uses an unsupported algorithm
      */
     static Token parse(String text) {
         if (text.length() > MAX_CHARS) {
@@ -80,7 +80,7 @@ final class Token {
         return new Token(algorithm, parts[0] + "." + parts[1], decode(parts[2]), object(parts[1]));
     }
 
-    /** Who says to have signed it; empty if nobody. */
+    /** The unverified issuer claim; empty if there is none. */
     String issuer() {
         return claims.get("iss") instanceof String name ? name : "";
     }
@@ -90,9 +90,9 @@ final class Token {
     }
 
     /**
-     * Checks when it is valid.
+     * Checks the validity period.
      *
-     * @throws IllegalArgumentException if it is not at {@code now}
+     * @throws IllegalArgumentException if the token is not valid at {@code now}
      */
     void checkTimes(Instant now) {
         BigDecimal at = BigDecimal.valueOf(now.toEpochMilli()).movePointLeft(3);
@@ -116,7 +116,7 @@ final class Token {
         return (BigDecimal) value;
     }
 
-    /** A token of the reference's form. */
+    /** Creates a token in the reference's format. */
     static String sign(String user, @Nullable Instant end, byte[] key) {
         String name = new String(JsonStringEncoder.getInstance().quoteAsString(user));
         String expiry = end == null ? "" : "\"exp\":" + end.getEpochSecond() + ",";
@@ -151,7 +151,7 @@ final class Token {
         }
     }
 
-    /** The texts and numbers of an object; other values are skipped. */
+    /** Reads the strings and numbers of a JSON object; any other value is recorded as false. */
     private static Map<String, Object> object(String part) {
         Map<String, Object> object = new HashMap<>();
         try (JsonParser parser = JSON.createParser(decode(part))) {

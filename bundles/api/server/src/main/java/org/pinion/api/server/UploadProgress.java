@@ -18,14 +18,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.eclipse.jetty.util.NanoTime;
 
-/** How much of a request body its handler has read. One thread at a time reports; any thread may ask. */
+/** Tracks how much of a request body its handler has read. One thread at a time writes; any thread reads. */
 final class UploadProgress {
     private final long lengthBytes;
     private volatile long readBytes;
     private volatile boolean complete;
     private volatile long completedNanos;
 
-    /** @param lengthBytes the {@code Content-Length}, or -1 */
+    /** Takes the {@code Content-Length}, or -1 if there is none. */
     UploadProgress(long lengthBytes) {
         this.lengthBytes = lengthBytes;
         if (lengthBytes == 0) {

@@ -34,11 +34,12 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that can detect a client's disconnect while a request is being answered. Jetty does not read between the end of a
- * request and the end of its response, so this end point reads one buffer ahead and gives it to the next reader.
+ * A socket that can detect a client's disconnect while its request is being handled. Jetty does not read between the
+ * end of a request and the end of its response, so this end point reads one buffer ahead and gives it to the next
+ * reader.
  *
- * <p>The watcher and the connection share one socket and one fill interest. Every read and every registration therefore happens
- * under the lock, which keeps the bytes in order; neither of them blocks. Any thread.
+ * <p>The watcher and the connection share one socket and one fill interest. Every read and every registration therefore
+ * happens under the lock, which keeps the bytes in order; neither of them blocks. Thread-safe.
  */
 class WatchedEndPoint extends SocketChannelEndPoint {
     private static final int AHEAD_BYTES = 4096;
@@ -48,22 +49,22 @@ class WatchedEndPoint extends SocketChannelEndPoint {
 
     private final Executor executor;
     private final Object lock = new Object();
-    /** What was read ahead; empty = nothing. */
+    /** The bytes that were read ahead. */
     private ByteBuffer ahead = BufferUtil.EMPTY_BUFFER;
 
     private boolean ended;
-    /** Told of the end; null = nobody watches. */
+    /** Runs when the client disconnects; null if no request is watching. */
     private @Nullable Runnable gone;
-    /** Waits for bytes while this end point itself waits for them. */
+    /** The connection's read callback, held while the watcher has the fill interest. */
     private @Nullable Callback reader;
 
     private boolean watching;
-    /** How long the client may be silent now; 0 = for ever. Longer while a request is answered. */
+    /** The current idle timeout, which is longer during a request; 0 means no limit. */
     private volatile long idleMillis;
-    /** Limits are looked at this often; 0 = there was none yet. */
+    /** The interval of the idle check; 0 until a timeout has been set. */
     private volatile long lookMillis;
 
-    /** Counts what comes of long heads; null = they are not allowed, so there is nothing to count. */
+    /** Accounts for long request heads; null if the API does not allow them. */
     private volatile LongHeads.@Nullable Head head;
 
     WatchedEndPoint(
@@ -72,7 +73,7 @@ class WatchedEndPoint extends SocketChannelEndPoint {
         this.executor = executor;
     }
 
-    /** The socket under a request; null if there is none of this kind. */
+    /** Returns the socket of a request, or null if it did not arrive on such an end point. */
     static @Nullable WatchedEndPoint of(Request request) {
         EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
         if (endPoint instanceof SslConnection.SslEndPoint inside) {
@@ -93,24 +94,24 @@ class WatchedEndPoint extends SocketChannelEndPoint {
         }
     }
 
-    /** Long heads of requests take their room from there. */
+    /** Sets the budget to which long request heads are charged. */
     void count(@Nullable LongHeads heads) {
         head = heads == null ? null : heads.new Head();
     }
 
-    /** A request's head is there. */
+    /** Called when the head of a request is complete. */
     void requestBegins(HttpVersion version) {
         LongHeads.Head counted = head;
         if (counted != null) {
             counted.begin();
             if (version == HttpVersion.HTTP_2) {
-                head = null; // its heads are short
+                head = null; // HTTP/2 allows no long heads
                 counted.end();
             }
         }
     }
 
-    /** The request is over. */
+    /** Called when a request has ended. */
     void requestEnds() {
         LongHeads.Head counted = head;
         if (counted != null) {
@@ -129,7 +130,7 @@ class WatchedEndPoint extends SocketChannelEndPoint {
         return idleMillis;
     }
 
-    /** Jetty changes the limit twice for each request; a new timer each time would wake a thread each time. */
+    /** Jetty changes the timeout twice per request. Keeping one timer avoids waking the scheduler each time. */
     @Override
     public void setIdleTimeout(long millis) {
         idleMillis = millis;
@@ -145,7 +146,7 @@ class WatchedEndPoint extends SocketChannelEndPoint {
         return left > 0 && left < lookMillis || !isOpen() ? left : lookMillis;
     }
 
-    /** Runs a task, once, if the client closes before {@link #forget}. */
+    /** Runs a task once if the client disconnects before {@link #forget} is called. */
     void watch(Runnable task) {
         synchronized (lock) {
             gone = task;
@@ -158,13 +159,13 @@ class WatchedEndPoint extends SocketChannelEndPoint {
 
     /** The callback is a blocking one, so Jetty runs it and the task of {@link #watch} off the selector. */
     private void awaitBytes() {
-        watching = true; // first, because a registration that fails calls back at once
+        watching = true; // set first, because a registration that fails calls back immediately
         if (!super.tryFillInterested(Callback.from(InvocationType.BLOCKING, this::readable, this::failed))) {
             watching = false;
         }
     }
 
-    /** The request is answered. */
+    /** Stops watching because the response is complete. */
     void forget() {
         synchronized (lock) {
             gone = null;

@@ -33,20 +33,21 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * What is to be announced, as rows in the order of the DHT: first what is new, then the round in which everything is renewed.
- * What was announced is removed, so a restart goes on where it stopped. One thread, but for {@link #addNew}.
+ * The persistent provide queue, in DHT key order: one range of rows for new keys and one for the current reprovide
+ * round. A row is removed once its key is provided, so a restart resumes the work. For one thread, except
+ * {@link #addNew}.
  */
 final class AnnouncedRows {
-    /** Rows that are announced together. */
+    /** The maximum number of rows in a batch. */
     static final int TOGETHER = 2048;
-    /** The part of a round in which its rows come up: the rest is there to catch up. */
+    /** The fraction of the interval over which a round is spread; the rest is left for retries. */
     private static final double SPREAD = 0.8;
     /** Rows with the same first 10 bits are due together, so that they share a lookup. */
     private static final long SLOT_MASK = 0xffc0_0000L;
 
-    /** What is announced of what the node has, with Kubo's names. */
+    /** Selects the blocks that are provided; the names are Kubo's. */
     enum Strategy {
-        /** Nothing. */
+        /** No blocks. */
         NONE,
         /** The roots of pins. */
         ROOTS,
@@ -61,11 +62,11 @@ final class AnnouncedRows {
     }
 
     /**
-     * A round of renewals.
+     * A reprovide round.
      *
-     * @param began when
-     * @param paced whether its rows are spread over the interval; else they are due at once
-     * @param strategy what it is made of
+     * @param began when it started
+     * @param paced whether its rows are spread over the interval; otherwise all are due immediately
+     * @param strategy the strategy that selected its keys
      */
     record Round(Instant began, boolean paced, Strategy strategy) {
         private byte[] value() {
@@ -87,7 +88,7 @@ final class AnnouncedRows {
                     Strategy.valueOf(StandardCharsets.US_ASCII.decode(in).toString()));
         }
 
-        /** When a row comes up: its place among all possible ones says when in the round. */
+        /** Returns when a row is due, which is proportional to its position in the key space. */
         Instant due(byte[] key, Duration interval) {
             long place = ByteBuffer.wrap(key, 1, Integer.BYTES).getInt() & SLOT_MASK;
             double part = paced ? SPREAD * place / (1L << Integer.SIZE) : 0;
@@ -119,7 +120,7 @@ final class AnnouncedRows {
         this.datastore = datastore;
     }
 
-    /** Adds what is new. Any thread. */
+    /** Queues new keys. Thread-safe. */
     void addNew(List<Cid> cids) {
         Marks rows = marks(NodeRows.NEWS);
         cids.stream()
@@ -138,12 +139,12 @@ final class AnnouncedRows {
         return new Row(NodeRows.announcement(NodeRows.NEWS, hash), NodeRows.announced(hash, Marks.HELD));
     }
 
-    /** The first new rows from a key on. */
+    /** Returns the next batch of new rows, starting at a key. */
     List<Row> news(byte[] from) {
         return first(from, row -> true);
     }
 
-    /** The first rows of the round that are due, from a key on. */
+    /** Returns the next batch of due rows of the round, starting at a key. */
     List<Row> due(byte[] from, Round round, Duration interval, Instant now) {
         return first(from, row -> !round.due(row.key(), interval).isAfter(now));
     }
@@ -152,7 +153,7 @@ final class AnnouncedRows {
         return datastore.contains(Space.NODE, key);
     }
 
-    /** When the next row of the round is due; null if there is none left. */
+    /** Returns when the next row of the round is due, or null if none is left. */
     @Nullable
     Instant nextDue(Round round, Duration interval) {
         try (Cursor<Row> rows = rows(NodeRows.from(NodeRows.RENEWAL))) {
@@ -178,14 +179,14 @@ final class AnnouncedRows {
         return some;
     }
 
-    /** Forgets rows that were announced. */
+    /** Removes the rows of keys that were provided. */
     void remove(List<Row> rows) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         rows.forEach(row -> batch.delete(Space.NODE, row.key()));
         datastore.write(batch, Durability.LATER);
     }
 
-    /** The round that was begun last; null if there was none. */
+    /** Returns the latest round, or null if there has been none. */
     @Nullable
     Round round() {
         byte[] value = datastore.get(Space.NODE, NodeRows.ROUND);
@@ -193,9 +194,9 @@ final class AnnouncedRows {
     }
 
     /**
-     * Begins a round with everything that is to be announced now. May take long.
+     * Starts a round by queueing every key that the strategy selects. This can take long.
      *
-     * @param check called before every block; what it throws ends it, and the next try begins anew
+     * @param check called before each block; an exception aborts the round, and the next attempt starts over
      */
     void begin(Round round, Storage storage, Runnable check) {
         datastore.write(

@@ -43,31 +43,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the node's content to the DHT. The root of a new pin goes out at once, beside whatever else is running. Batches
- * of other new blocks alternate with batches of reprovides, which are spread over the interval. A key stays queued until
- * its own record was accepted. Works in a lane of its own; the other methods may be called by any thread.
+ * Provides the node's content to the DHT. The root of a new pin is provided immediately, in parallel with other work.
+ * Batches of other new blocks alternate with batches of reprovides, which are spread over the interval. A key stays
+ * queued until its own record is accepted. Runs in its own lane; any thread may call it.
  */
 final class Announcements implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
-    /** The blocks of pins that end soon after each other share a batch. */
+    /** The blocks of pins that complete within this time share a batch. */
     private static final Duration TOGETHER = Duration.ofSeconds(1);
 
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
     /** Batches of roots in flight, so that a new root need not wait for the one before. */
     private static final int ROOT_BATCHES = 4;
-    /** The least time between two batches of roots, which bounds their cost under a flood of pins. */
+    /** The minimum time between two batches of roots, which bounds their cost during a burst of pins. */
     private static final Duration ROOT_SPACING = Duration.ofMillis(200);
     /** Roots that wait for priority; further ones are provided with the other new blocks. */
     private static final int MAX_ROOTS = 1024;
-    /** How long others remember what they were told. */
+    /** The lifetime of a provider record in the DHT. */
     private static final Duration REMEMBERED = Duration.ofHours(48);
 
     /**
-     * What is announced, and how often.
+     * What is provided, and how often.
      *
-     * @param strategy what
-     * @param interval after how long it is announced again; zero = never
+     * @param strategy selects the blocks
+     * @param interval the time between reprovides; zero disables them
      */
     record Plan(Strategy strategy, Duration interval) {}
 
@@ -102,10 +102,10 @@ final class Announcements implements AutoCloseable {
     private String lastError = "";
 
     /**
-     * Begins at once.
+     * Starts providing.
      *
-     * @param provide tells others; see {@link org.pinion.libp2p.api.Routing#provide}
-     * @param storage gives null while there is none
+     * @param provide publishes provider records; see {@link org.pinion.libp2p.api.Routing#provide}
+     * @param storage returns null while the datastore is unavailable
      */
     Announcements(
             Plan plan,
@@ -129,7 +129,7 @@ final class Announcements implements AutoCloseable {
         return stats.snapshot();
     }
 
-    /** A pin has come, with all that it holds. */
+    /** Queues the root of a completed pin and, depending on the strategy, its other blocks. */
     void pinned(Blockstore blocks, Cid root, Kept reached) {
         if (plan.strategy() == Strategy.NONE) {
             return;
@@ -303,7 +303,7 @@ final class Announcements implements AutoCloseable {
     /**
      * Provides keys and removes the rows of those that were accepted.
      *
-     * @param then gets the other rows, in the lane
+     * @param then receives the remaining rows, in the lane
      */
     private void send(List<Row> batch, Consumer<List<Row>> then) {
         long began = executors.nanoTime();
@@ -392,7 +392,7 @@ final class Announcements implements AutoCloseable {
 
     private void build(AnnouncedRows rows, Storage there, Round round) {
         building = true;
-        builder.call("the last round of announcements is being prepared", () -> {
+        builder.call("the previous reprovide round is still being prepared", () -> {
                     rows.begin(round, there, this::checkOpen);
                     return null;
                 })

@@ -30,20 +30,20 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Blocks of finished adds whose pins are still on their way through the cluster: no collection takes them until the pin
- * has come, or for an hour. The rows survive a restart, which begins the hour anew, because the pin may be in the pin
- * set without having reached this node. Each block has one row with the number of the last add that brought it, so that a pin lets go
- * what its own add brought, or an earlier one, but nothing of a later add that has blocks in common with it.
+ * Protects the blocks of completed adds from garbage collection until their pin arrives through the cluster, for at
+ * most an hour. The rows survive a restart, which restarts the hour, because the pin may be in the pin set without
+ * having reached this node. Each block has one row with the number of the last add that wrote it. A pin therefore
+ * releases the blocks of its own and earlier adds, but not those that it shares with a later add.
  *
- * <p>A large add comes in several streams, one after the other, and its pin after the last, which may take longer than an
- * hour. So what came shortly before a stream began waits for the end of that stream, too. Any thread.
+ * <p>A large add arrives as consecutive streams and is pinned after the last, which may take more than an hour. The
+ * holds of adds that ended shortly before a stream began therefore last until that stream ends. Thread-safe.
  */
 final class Awaited {
     private static final long LONGEST_NANOS = 3_600_000_000_000L;
-    /** Adds that end so soon after each other are given up together, which bounds what is remembered of them. */
+    /** Adds that end within this time expire together, which bounds the memory that tracks them. */
     private static final long TOGETHER_NANOS = 60_000_000_000L;
 
-    /** The next stream of an add begins so soon after the one before; in between, slow peers are waited for. */
+    /** The longest pause between two streams of one add, during which the adder waits for slow peers. */
     private static final long NEXT_STREAM_NANOS = 300_000_000_000L;
 
     private static final long NONE = Long.MIN_VALUE;
@@ -51,17 +51,17 @@ final class Awaited {
     private final Datastore datastore;
     private final LongSupplier nanoTime;
     private final Lock gate;
-    /** When the streams began that run. */
+    /** The start times of the running streams. */
     private final List<Long> running = new ArrayList<>();
 
     private final List<Adds> adds = new ArrayList<>();
     private long lastAdd;
     private long givenUp;
 
-    /** Adds up to that number, when the first of them ended, and when they are given up. */
+    /** A group of adds: the highest add number, when the first of them ended, and when they expire. */
     private record Adds(long upTo, long endedNanos, long untilNanos) {}
 
-    /** The gate keeps a pin that lets go and an add that takes hold of the same block apart. */
+    /** The lock serializes a pin's release of a block and an add's retention of it. */
     Awaited(Datastore datastore, LongSupplier nanoTime, Lock gate) {
         this.datastore = datastore;
         this.nanoTime = nanoTime;
@@ -81,7 +81,7 @@ final class Awaited {
         return ReadableRows.of(datastore, NodeRows.from(NodeRows.AWAITED), row -> row);
     }
 
-    /** A stream of blocks begins; gives what {@link #ended} wants to know. */
+    /** Registers the start of a block stream and returns the token for {@link #ended}. */
     long begun() {
         gate.lock();
         try {
@@ -93,7 +93,7 @@ final class Awaited {
         }
     }
 
-    /** A stream has ended; if all of it is stored, the pin of its add comes now. */
+    /** Registers the end of a stream. A complete stream restarts the hour of the adds that it may continue. */
     void ended(long begun, boolean complete) {
         gate.lock();
         try {
@@ -107,13 +107,13 @@ final class Awaited {
         }
     }
 
-    /** Whether a stream may belong to one of these adds. */
+    /** Whether a stream may continue one of these adds. */
     private static boolean goesOn(Adds some, long begun) {
         long pause = begun - some.endedNanos();
         return pause >= 0 && pause <= TOGETHER_NANOS + NEXT_STREAM_NANOS;
     }
 
-    /** Holds what an add brought; that may be let go by others afterwards. */
+    /** Holds the blocks of an add, after which the caller may release its own hold. */
     void hold(Kept brought) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(next()).array();
         brought.forEach(datastore, some -> {
@@ -148,12 +148,12 @@ final class Awaited {
         }
     }
 
-    /** Whether the pin of a root would let something go. */
+    /** Whether an add is waiting for the pin of this root. */
     boolean isFor(Cid root) {
         return numberOf(root) != NONE;
     }
 
-    /** The number of the last add that brought a block. An unreadable row counts as held by the oldest add. */
+    /** The number of the last add that wrote a block. An unreadable row counts as held by the oldest add. */
     private long numberOf(Cid block) {
         try {
             byte[] value = datastore.get(Space.NODE, NodeRows.awaited(block.multihash()));
@@ -163,7 +163,7 @@ final class Awaited {
         }
     }
 
-    /** A pin is written: lets go what its add brought. */
+    /** Releases the blocks of an add whose pin has been written. */
     void pinned(Cid root, Kept reached) {
         long number = numberOf(root);
         if (number != NONE) {
@@ -191,7 +191,7 @@ final class Awaited {
         return now - some.untilNanos() > 0 && running.stream().noneMatch(begun -> goesOn(some, begun));
     }
 
-    /** Removes the rows of adds whose pins did not come in time. */
+    /** Removes the rows of adds whose pins did not arrive in time. */
     void expire() {
         try (Cursor<Row> rows = rows()) {
             for (Row row = rows.next(); row != null; row = rows.next()) {

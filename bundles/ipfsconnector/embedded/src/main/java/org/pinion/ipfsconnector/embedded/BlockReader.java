@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads blocks and their entries, and records damage instead of returning it. A damaged block counts as absent, but its
- * row stays until a good copy replaces it, because the file that holds it may come back. Any thread.
+ * row stays until a good copy replaces it, because the file that holds it may be restored. Thread-safe.
  */
 final class BlockReader {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -45,7 +45,7 @@ final class BlockReader {
     private final BooleanSupplier unsettled;
 
     /**
-     * Reads nothing yet.
+     * Creates a reader.
      *
      * @param gate held by every writer of blocks
      * @param unsettled whether there may be blocks that a crash would lose
@@ -77,7 +77,7 @@ final class BlockReader {
         return readAgain(hash);
     }
 
-    /** Only under the gate is it certain that no writer has just replaced or removed the block. */
+    /** Rereads under the write lock, which rules out that a writer has just replaced or removed the block. */
     private byte @Nullable [] readAgain(Multihash hash) {
         gate.lock();
         try {
@@ -120,10 +120,10 @@ final class BlockReader {
         try {
             byte[] value = datastore.get(Space.NODE, NodeRows.unsettled(hash));
             if (value == null) {
-                // it may have become settled between the looks
+                // the block may have been synced between the two reads
                 return settledEntry(hash);
             }
-            // the row comes before the block, which may yet be refused
+            // the row is written before the block, whose write may still fail
             return datastore.contains(Space.BLOCKS, hash.bytes()) ? NodeRows.entry(value) : null;
         } catch (CorruptDataException corrupt) {
             return null;
@@ -162,7 +162,7 @@ final class BlockReader {
     private void writeEntry(Multihash hash, byte[] value) {
         try {
             if (unsettled.getAsBoolean()) {
-                // the entry promises that the block is durable
+                // the entry guarantees that the block is durable
                 datastore.sync();
             }
             datastore.write(

@@ -22,7 +22,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.BlocksMadeHere;
 
-/** Stores a stream of blocks in groups and makes them durable at its end. */
+/** Stores a stream of blocks in batches and fsyncs once at its end. */
 final class BlockWriter {
     private static final int GROUP_BYTES = 1 << 20;
     private static final int GROUP_BLOCKS = 256;
@@ -30,11 +30,11 @@ final class BlockWriter {
     private BlockWriter() {}
 
     /**
-     * Pulls blocks to their end; they are held until their pin has come, unless the writing fails or is given up.
+     * Stores all blocks of a cursor and holds them until their pin arrives, unless the write fails or is cancelled.
      *
-     * @param stop asked before every block; true ends the writing
-     * @throws ClusterException {@code BAD_REQUEST} if there is no block, or bytes do not match their CID; the groups
-     *     before stay stored
+     * @param stop checked before each block; true cancels the write
+     * @throws ClusterException {@code BAD_REQUEST} if there is no block or one does not match its CID; earlier batches
+     *     stay stored
      */
     static void write(Cursor<Block> from, Blockstore store, BooleanSupplier stop) {
         boolean isOurs = from instanceof BlocksMadeHere;
@@ -61,7 +61,7 @@ final class BlockWriter {
                 }
             }
             if (blocks == 0) {
-                throw new ClusterException(ErrorCode.BAD_REQUEST, "a stream of blocks had none in it");
+                throw new ClusterException(ErrorCode.BAD_REQUEST, "the block stream is empty");
             }
             put(group, store, kept, total);
             if (!stop.getAsBoolean()) {
@@ -91,7 +91,7 @@ final class BlockWriter {
         if (!block.cid().multihash().matches(block.data())) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
-                    "the " + block.data().length + " bytes that came for block " + block.cid() + " do not match it");
+                    "the " + block.data().length + " bytes received for block " + block.cid() + " do not match it");
         }
     }
 }

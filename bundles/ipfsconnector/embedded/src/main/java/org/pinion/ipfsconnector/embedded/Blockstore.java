@@ -38,14 +38,16 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 
 /**
- * The node's blocks in the datastore, with their count and size, and what holds off a collection. Any thread; blocks on
- * the disk. Writes pass one gate, so that a collection and the counters see one change after the other; they are not
- * synced here: a later synced write or {@link #sync} makes all earlier ones durable.
+ * Stores the node's blocks in the datastore, tracks their count and size, and owns the holds that protect them from
+ * garbage collection. Thread-safe; methods block on disk I/O. One lock serializes all writes with the counters and the
+ * collector. Writes become durable with a later synced write or {@link #sync}.
  */
 final class Blockstore {
-    /** Largest block that is stored; blocks above 2 MiB are not exchanged by bitswap but may come in a CAR. */
+    /**
+     * The largest block that is stored. Bitswap does not exchange blocks above 2 MiB, but a CAR file may contain them.
+     */
     static final int MAX_BLOCK_BYTES = 8 << 20;
-    /** From here on one sync at the end costs less than a log of everything: see {@link #putUnlogged}. */
+    /** Beyond this size, one fsync at the end is cheaper than the write-ahead log; see {@link #putUnlogged}. */
     static final long MANY_BYTES = 4L << 20;
 
     private final Datastore datastore;
@@ -58,7 +60,7 @@ final class Blockstore {
     private final Holds holds;
     private final Awaited awaited;
     private volatile boolean closed;
-    /** Takes back the rows of blocks that the datastore refused; stays until the disk has room for that. */
+    /** Rolls back the rows of blocks whose write failed; it stays pending until the disk has space for that. */
     private @Nullable Runnable undo;
 
     /** Whether there may be blocks that a crash would lose. */
@@ -68,10 +70,10 @@ final class Blockstore {
     private volatile long blocks;
 
     /**
-     * Opens the blocks of a datastore; what the unfinished adds and pins of a stopped peer held is let go.
+     * Opens the blocks of a datastore and releases the holds of adds and pins that the last run left unfinished.
      *
-     * @param limit how much may be stored
-     * @param news hears of every new block, on the thread that put it
+     * @param limit the storage limit
+     * @param news notified of every new block, on the thread that stored it
      */
     Blockstore(Datastore datastore, StorageLimit limit, Damage damage, LongSupplier nanoTime, Consumer<Cid> news) {
         this.datastore = datastore;
@@ -92,7 +94,7 @@ final class Blockstore {
         dropUnsettled();
     }
 
-    /** Removes blocks that a crash came before: no pin needs them, and they may be here or not. */
+    /** Deletes blocks left unsynced by a crash. No pin needs them, and their data may be missing. */
     private void dropUnsettled() {
         UnsettledRows.forEach(datastore, (batch, row) -> {
             Multihash hash = NodeRows.hashOf(row.key());
@@ -108,17 +110,17 @@ final class Blockstore {
         return datastore;
     }
 
-    /** Bytes of blocks, and as many as there may be: the setting, or less when the disk has no room for that. */
+    /** The size of all blocks and its limit, which is {@code storage_max} or less if the disk lacks the free space. */
     RepoStat stat() {
         return limit.stat(bytes, datastore.availableBytes());
     }
 
-    /** What is wrong now. */
+    /** The problem that is reported while the storage limit is reached. */
     List<Problem> problems() {
         return limit.problems(bytes);
     }
 
-    /** How many blocks are here. */
+    /** The number of stored blocks. */
     long count() {
         return blocks;
     }
@@ -147,7 +149,7 @@ final class Blockstore {
         return data;
     }
 
-    /** What is known of a local block without reading it; null if it is absent or known to be damaged. */
+    /** Returns the entry of a local block without reading its data; null if it is absent or known to be damaged. */
     @Nullable
     Entry entry(Multihash hash) {
         return damage.hasBlock(hash) ? null : reader.entry(hash);
@@ -168,19 +170,19 @@ final class Blockstore {
         return list(null);
     }
 
-    /** The same, from the one behind {@code after}. */
+    /** Lists the local blocks that follow {@code after}, or all if it is null. */
     Cursor<Cid> list(@Nullable Cid after) {
         byte[] from = after == null ? NodeRows.from(NodeRows.BLOCK) : NodeRows.after(NodeRows.block(after.multihash()));
         return ReadableRows.of(datastore, from, row -> Cid.v1(Cid.RAW, NodeRows.hashOf(row.key())));
     }
 
-    /** Makes everything put so far durable. */
+    /** Makes all stored blocks durable. */
     void sync() {
         settle();
         datastore.sync();
     }
 
-    /** Puts blocks into files that were put by {@link #putUnlogged}; without such blocks it does nothing. */
+    /** Makes the blocks from {@link #putUnlogged} durable; does nothing if there are none. */
     void settle() {
         if (!unsettled) {
             return;
@@ -202,16 +204,16 @@ final class Blockstore {
     }
 
     /**
-     * Stores blocks together; those that are here already are read, and replaced if they are damaged.
+     * Stores blocks atomically. Blocks that already exist are verified, and replaced if they are damaged.
      *
-     * @param kept what holds them from now on; null = nothing
-     * @throws ClusterException {@code STORAGE} if they do not fit any more; then none is stored
+     * @param kept the hold that protects them from garbage collection; null for none
+     * @throws ClusterException {@code STORAGE} if they exceed the limit, in which case none is stored
      */
     void put(Iterable<Block> all, @Nullable Kept kept) {
         put(all, kept, false);
     }
 
-    /** The same for much data: it is written once, and {@link #sync} makes it durable. */
+    /** Stores bulk data without the write-ahead log; {@link #sync} makes it durable. */
     void putUnlogged(Iterable<Block> all, @Nullable Kept kept) {
         put(all, kept, true);
     }
@@ -225,14 +227,14 @@ final class Blockstore {
         }
     }
 
-    /** Returns the blocks that were here already and are new to {@code kept}. */
+    /** Returns the blocks that already existed and are new to {@code kept}. */
     private List<Block> write(Iterable<Block> all, @Nullable Kept kept, boolean isUnlogged) {
         List<Block> present = new ArrayList<>();
         WriteBatch batch = new WriteBatch();
         WriteBatch unlogged = new WriteBatch();
         Set<Multihash> fresh = new HashSet<>();
         long freshBytes = 0;
-        // Checksums are computed outside the gate, which all adds and pins share.
+        // Checksums are computed outside the lock, which all adds and pins share.
         List<byte[]> entries = new ArrayList<>();
         all.forEach(block -> entries.add(NodeRows.entry(block.cid(), block.data())));
         Iterator<byte[]> entry = entries.iterator();
@@ -266,7 +268,7 @@ final class Blockstore {
                 (isUnlogged ? unlogged : batch).put(Space.BLOCKS, hash.bytes(), data);
                 batch.put(Space.NODE, isUnlogged ? NodeRows.unsettled(hash) : NodeRows.block(hash), row);
             }
-            // first the rows: after a crash they tell which blocks may be here
+            // the rows come first, because after a crash they show which blocks may exist
             count(batch, freshBytes, fresh.size());
             if (!unlogged.isEmpty()) {
                 writeUnlogged(unlogged, fresh, freshBytes);
@@ -282,7 +284,7 @@ final class Blockstore {
         return present;
     }
 
-    /** The rows of unsettled blocks may be those of a successor by now. Inside the gate. */
+    /** After closing, the rows of unsynced blocks may belong to a successor. Called under the lock. */
     private void checkOpen() {
         if (closed) {
             throw new ClusterException(
@@ -290,7 +292,7 @@ final class Blockstore {
         }
     }
 
-    /** Overwrites a damaged block; neither {@code storage_max} nor a full disk prevents a repair. Inside the gate. */
+    /** Overwrites a damaged block; neither {@code storage_max} nor a full disk prevents it. Called under the lock. */
     private void replace(Block block) {
         Multihash hash = block.cid().multihash();
         boolean isCounted = reader.entry(hash) != null;
@@ -303,7 +305,7 @@ final class Blockstore {
         news.accept(block.cid());
     }
 
-    /** Blocks whose rows are written and counted. Inside the gate. */
+    /** Writes blocks whose rows are already written and counted. Called under the lock. */
     private void writeUnlogged(WriteBatch unlogged, Set<Multihash> hashes, long theirBytes) {
         unsettled = true;
         undo = () -> {
@@ -315,7 +317,7 @@ final class Blockstore {
         undo = null;
     }
 
-    /** Inside the gate. */
+    /** Called under the lock. */
     private void undoRefused() {
         if (undo != null) {
             undo.run();
@@ -323,7 +325,7 @@ final class Blockstore {
         }
     }
 
-    /** Writes a batch that changes the number of blocks. Inside the gate. */
+    /** Writes a batch together with the updated totals. Called under the lock. */
     private void count(WriteBatch batch, long moreBytes, long moreBlocks) {
         if (moreBlocks < 0) {
             batch.purpose(Purpose.MAKING_ROOM);
@@ -348,7 +350,7 @@ final class Blockstore {
         return damage;
     }
 
-    /** Deletes a damaged block, provided that no pin needs any damaged block and none is being made. */
+    /** Deletes a damaged block, provided that no pin needs any damaged block and no add or pin is running. */
     void dropIfUnneeded(Multihash hash) {
         gate.lock();
         try {
@@ -368,9 +370,9 @@ final class Blockstore {
     }
 
     /**
-     * Removes those of the blocks that have no mark and await no pin; returns them. Only while a collection runs.
+     * Removes and returns the candidates that are unmarked and await no pin. Only during a garbage collection.
      *
-     * @param awaitedOnes hears of those that are here only because their pin is awaited
+     * @param awaitedOnes receives the blocks that are kept only because their pin is pending
      */
     List<Cid> sweep(List<Cid> candidates, MarkFilter marks, Consumer<Entry> awaitedOnes) {
         WriteBatch batch = new WriteBatch();
@@ -402,7 +404,7 @@ final class Blockstore {
         return removed;
     }
 
-    /** Ends all writing: work that is still running would not see what a successor of this store holds. */
+    /** Rejects further writes, because work that is still running cannot see the holds of a successor. */
     void close() {
         closed = true;
         holds.close();

@@ -33,11 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One garbage collection: marks what pins reach and what running adds and pins hold, then removes the rest. Adds and pins go
- * on meanwhile: what they put or hold is marked. It writes only removals, so it works on a full disk.
+ * One mark-and-sweep garbage collection. It marks the blocks of pins and those that running adds and pins hold, then
+ * removes the rest. Adds and pins continue meanwhile, and their blocks are marked. It writes only deletions, so it
+ * works on a full disk.
  *
- * <p>If the links of a pinned block are lost and no other node supplies them, or the block's codec is missing, any unmarked
- * block may belong to that pin. The collection then removes nothing and reports why.
+ * <p>If the links of a pinned block are lost and no other node supplies them, or the block's codec is missing, any
+ * unmarked block may belong to that pin. The collection then removes nothing and reports why.
  */
 final class Collector implements Cursor<Removed> {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -64,13 +65,17 @@ final class Collector implements Cursor<Removed> {
     private boolean closed;
 
     /**
-     * What a collection may use.
+     * The time and memory that a collection may use.
      *
-     * @param markBits memory for marks
+     * @param markBits the maximum size of the mark filter, in bits
      */
     record Limits(LongSupplier nanoTime, Duration timeout, long markBits) {}
 
-    /** @param network fetches a block, or throws {@link ClusterException} */
+    /**
+     * Prepares a collection.
+     *
+     * @param network fetches a block, or throws {@link ClusterException}
+     */
     Collector(Blockstore store, PinHealth health, Function<Cid, byte[]> network, Limits limits) {
         this.store = store;
         this.health = health;
@@ -112,9 +117,9 @@ final class Collector implements Cursor<Removed> {
     }
 
     /**
-     * Removes a single block unless something holds it.
+     * Removes a single block unless it is pinned or held.
      *
-     * @throws ClusterException {@code STORAGE} if it cannot be told whether a pin holds it
+     * @throws ClusterException {@code STORAGE} if it cannot be determined whether a pin needs the block
      */
     boolean removeOnly(Cid cid) {
         begin();
@@ -196,8 +201,7 @@ final class Collector implements Cursor<Removed> {
         close();
         if (awaitedBlocks > 0) {
             LOG.info(
-                    "garbage collection: {} blocks removed; {} blocks with {} bytes stay for now, they were added and their"
-                            + " pins have not come yet: they can go when these have come, or an hour after the add",
+                    "garbage collection: {} blocks removed; {} blocks with {} bytes are kept until the pins of their adds arrive, for at most an hour",
                     removedBlocks,
                     awaitedBlocks,
                     awaitedBytes);
@@ -212,7 +216,9 @@ final class Collector implements Cursor<Removed> {
         }
     }
 
-    /** On a full disk also without removals: an earlier collection may have been stopped before its compaction. */
+    /**
+     * A full disk is compacted even if nothing was removed, because an earlier collection may have been interrupted.
+     */
     private void compact() {
         boolean isFull = store.datastore().availableBytes() == 0;
         if (isFull) {
@@ -223,7 +229,7 @@ final class Collector implements Cursor<Removed> {
         }
     }
 
-    /** Blocks that stay only because the pin of their add may still come. */
+    /** The number of blocks that were kept only because the pin of their add may still arrive. */
     long heldBack() {
         return awaitedBlocks;
     }

@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks and pins that are known to be damaged; the record survives a restart. Blocks have no index of their pins, so
- * a damaged block is <em>unlocated</em> until an audit has walked all pins. Any thread.
+ * Records the blocks and pins that are known to be damaged, across restarts. There is no index from blocks to pins, so
+ * a damaged block is <em>unlocated</em> until an audit has walked all pins. Thread-safe.
  */
 final class Damage {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
-    /** A lost file damages thousands of blocks at once; only so many are logged as warnings. */
+    /** The number of damaged items that are logged as warnings; a lost file damages thousands of blocks at once. */
     private static final int MAX_WARNINGS = 20;
 
     private final StoredKeySet blocks;
@@ -86,7 +86,7 @@ final class Damage {
         return generation.get();
     }
 
-    /** A pin was written after a walk that began in that epoch; an audit since then has not seen it. */
+    /** Records that a pin was written after a walk that began in the given epoch; audits since then have missed it. */
     void pinAdded(long walkedIn) {
         if (walkedIn != epoch.get()) {
             generation.incrementAndGet();
@@ -99,7 +99,7 @@ final class Damage {
         return recordUnreadable || (blocks.size() > 0 && auditedGeneration != generation.get());
     }
 
-    /** An audit that began in that generation has walked all pins. */
+    /** Records that an audit that began in the given generation has walked all pins. */
     void audited(long begunIn) {
         auditedGeneration = begunIn;
         recordUnreadable = false;
@@ -142,7 +142,7 @@ final class Damage {
         }
     }
 
-    /** A check that began in that epoch found the pin complete. */
+    /** Records that a check that began in the given epoch found the pin complete. */
     synchronized void pinRepaired(Cid root, long checkedIn) {
         if (checkedIn != epoch.get()) {
             // an audit may have found newer damage while the pin was still recorded, so it has to run again
@@ -154,7 +154,7 @@ final class Damage {
         }
     }
 
-    /** The pin was removed, so its damaged blocks may be unneeded now. */
+    /** Forgets a removed pin, whose damaged blocks may no longer be needed. */
     void forgetPin(Cid root) {
         if (pins.remove(NodeRows.damagedPin(root))) {
             listener.blockChanged();
@@ -193,7 +193,7 @@ final class Damage {
         return next.isEmpty() ? null : NodeRows.cidOfPin(next.get(0));
     }
 
-    /** Never blocks. */
+    /** The problem that is reported while there is damage. Never blocks. */
     List<Problem> problems() {
         if (!exists()) {
             return List.of();
@@ -207,7 +207,7 @@ final class Damage {
         return List.of(new Problem(
                 "ipfs-damaged",
                 what
-                        + "; the blocks are fetched from other holders. If this lasts, start a peer that has the content or"
+                        + "; the blocks are fetched from other holders. If this persists, start a peer that has the content or"
                         + " add it again, and check this disk; do not unpin it, which deletes the good copies too",
                 since));
     }

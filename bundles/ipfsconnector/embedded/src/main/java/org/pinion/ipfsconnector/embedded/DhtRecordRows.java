@@ -36,13 +36,13 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Keeps the records that the node's DHT server holds for other peers in the datastore. A corrupt row counts as absent,
- * because its owner republishes it.
+ * Stores the records that the node's DHT server holds for other peers. A corrupt row counts as absent, because its
+ * owner republishes it.
  */
 final class DhtRecordRows implements RecordStore {
     private final Supplier<@Nullable Storage> storage;
 
-    /** @param storage returns null while there is none */
+    /** The supplier returns null while the datastore is unavailable. */
     DhtRecordRows(Supplier<@Nullable Storage> storage) {
         this.storage = storage;
     }
@@ -54,7 +54,7 @@ final class DhtRecordRows implements RecordStore {
         return (host, settings) -> plain.open(host, settings, options);
     }
 
-    /** A plain host name says nothing, because containers on private networks have them too. */
+    /** A plain host name does not count, because containers on private networks have host names too. */
     private static boolean isPublicBootstrap(Multiaddr address) {
         return PublicNetwork.contains(address) || (address.has("dnsaddr") && PublicNetwork.mayResolve(address));
     }
@@ -88,14 +88,14 @@ final class DhtRecordRows implements RecordStore {
             try {
                 return rows.next();
             } catch (CorruptDataException corrupt) {
-                // the cursor continues behind the corrupt rows
+                // the cursor continues after the corrupt rows
             }
         }
     }
 
     @Override
     public void write(List<byte[]> deleted, List<Row> stored) {
-        // The records of strangers must not use up the disk's reserve, but expired ones can always be deleted.
+        // Other peers' records must not use up the disk's reserve, but expired ones can always be deleted.
         WriteBatch batch = new WriteBatch(deleted.isEmpty() ? Purpose.CONTENT : Purpose.MAKING_ROOM);
         deleted.forEach(key -> batch.delete(Space.NODE, rowKey(key)));
         stored.forEach(row -> batch.put(Space.NODE, rowKey(row.key()), row.value()));

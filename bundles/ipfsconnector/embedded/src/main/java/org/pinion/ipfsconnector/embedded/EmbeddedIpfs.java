@@ -74,8 +74,8 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 
 /**
- * An IPFS node in this process: its own libp2p host on the public network, blocks and pins in the peer's datastore, blocks
- * fetched from and given to connected nodes by bitswap.
+ * An in-process IPFS node. It has its own libp2p host on the public network, stores blocks and pins in the peer's
+ * datastore, and exchanges blocks with other nodes by bitswap.
  */
 @Component(
         service = {
@@ -107,10 +107,10 @@ public final class EmbeddedIpfs
                 ProblemSource,
                 ReachSource,
                 FigureSource {
-    /** What callers hear when a task has no room or no time left. */
-    static final String BUSY = "the embedded IPFS node takes no more";
+    /** The error of a task that a full or closed worker pool rejects. */
+    static final String BUSY = "the embedded IPFS node is busy or stopping";
 
-    /** A relay may be found, or a router restart. */
+    /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
     private static final Duration UNREACHABLE_PATIENCE = Duration.ofMinutes(5);
 
     /** How long a garbage collection waits for a damaged block whose links it needs. */
@@ -139,9 +139,9 @@ public final class EmbeddedIpfs
     private final BlockCounts counts = new BlockCounts();
 
     /**
-     * Opens the node's host.
+     * Opens the node's libp2p host.
      *
-     * @throws ClusterException if it cannot listen, naming address and section
+     * @throws ClusterException if it cannot listen; the message names the address and the section
      */
     @Activate
     public EmbeddedIpfs(
@@ -173,7 +173,7 @@ public final class EmbeddedIpfs
         }
         unreachable = new LastingProblem("ipfs-unreachable", UNREACHABLE_PATIENCE, executors);
         pinners = executors.workers("ipfsconnector.embedded.pin", PIN_THREADS, WAITING_PINS);
-        // no queue: adds that wait for each other's turn at several peers would wait for ever
+        // no queue, because adds that wait for each other at several peers would deadlock
         putters = executors.workers("ipfsconnector.embedded.put", PUT_THREADS, 0);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
         peering = new Peering(network, executors.lane("ipfsconnector.embedded.peering", 1024));
@@ -205,7 +205,7 @@ public final class EmbeddedIpfs
         return storage;
     }
 
-    /** Others may ask before everything is there that a storage needs. */
+    /** Null until the constructor has finished, because background tasks may ask earlier. */
     private @Nullable Storage storageOrNull() {
         return isOpen ? storages.now() : null;
     }
@@ -224,7 +224,7 @@ public final class EmbeddedIpfs
     public CompletableFuture<Void> pin(Pin pin) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<Void> walk = new CompletableFuture<>();
-        // called off while it waits for its turn
+        // cancels a pin that is still queued
         result.whenComplete((none, failure) -> walk.cancel(false));
         pinners.call(BUSY, walk, () -> {
                     storages.get().pinner().pin(pin, result);
@@ -366,7 +366,7 @@ public final class EmbeddedIpfs
                 storage -> Paths.resolve(path, new NetworkReader(storage.blocks(), network, settings.pinTimeout())));
     }
 
-    /** Waits for the datastore without one of the few threads. */
+    /** Waits for the datastore without occupying one of the few reader threads. */
     private <T> CompletableFuture<T> read(Function<Storage, T> task) {
         return storages.call(storage -> readers.call(BUSY, () -> task.apply(storage)))
                 .toCompletableFuture();

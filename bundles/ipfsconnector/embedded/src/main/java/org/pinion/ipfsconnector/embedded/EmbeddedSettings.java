@@ -24,19 +24,19 @@ import org.pinion.spi.config.SectionValues;
 /**
  * The section {@code ipfs_connector.embedded}.
  *
- * @param listen where the node listens
- * @param announce addresses told to others instead; empty = the real ones
- * @param neighbours addresses with {@code /p2p} that are dialled at the start: {@code bootstrap}
- * @param peers addresses with {@code /p2p} of nodes that it stays connected to: {@code peering}
- * @param storageMaxBytes most bytes of blocks
- * @param connectSwarmsDelay when the nodes of the other peers are dialled, after the peer got ready; zero = not then
- * @param pinTimeout how long a pin may go without progress
+ * @param listen the listen addresses
+ * @param announce the addresses that are advertised instead; empty to advertise the real ones
+ * @param neighbours {@code bootstrap}: addresses with {@code /p2p} that are dialled at the start
+ * @param peers {@code peering}: addresses with {@code /p2p} of nodes to stay connected to
+ * @param storageMaxBytes the maximum total size of blocks
+ * @param connectSwarmsDelay the time from readiness until the other peers' nodes are dialled; zero disables it
+ * @param pinTimeout how long a pin may make no progress
  * @param gcTimeout how long one garbage collection may take
- * @param informerTriggerInterval every how many changes of the store the informers measure; 0 = never
- * @param unpinDisable whether nothing may be unpinned
- * @param routing whom the node asks for content and other nodes
- * @param announcements what it tells them to have
- * @param portMapping whether the router is asked to let the node's port in; counts with a routing
+ * @param informerTriggerInterval the number of store changes after which the informers measure; 0 disables it
+ * @param unpinDisable whether unpinning is forbidden
+ * @param routing how the node finds content and peers
+ * @param announcements what the node provides, and how often
+ * @param portMapping whether the NAT router is asked for a port mapping; ignored without routing
  */
 record EmbeddedSettings(
         List<Multiaddr> listen,

@@ -30,9 +30,9 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 
-/** Runs one {@link ProviderSearch} for each CID that no connected node sends, as long as it is missing. Any thread. */
+/** Runs one {@link ProviderSearch} for each CID that no connected node sends, while it is missing. Thread-safe. */
 final class Finder {
-    /** Dials of providers under way, in all searches. */
+    /** The maximum number of concurrent provider dials, across all searches. */
     static final int MAX_DIALS = 256;
 
     private static final int MAX_SEARCHES = 1024;
@@ -43,7 +43,7 @@ final class Finder {
 
     private final ProviderSearch.Shared shared;
     private final Lane lane;
-    /** Changed in the lane only. */
+    /** Modified only in the lane. */
     private final Map<Multihash, ProviderSearch> searches = new ConcurrentHashMap<>();
 
     Finder(List<ProviderSource> sources, ProviderSearch.Connector connector, Lane lane) {
@@ -56,9 +56,9 @@ final class Finder {
     }
 
     /**
-     * Begins a search, or its next round.
+     * Starts a search, or its next round.
      *
-     * @param wanted whether the block for which the providers are needed is still missing; must not block
+     * @param wanted whether the block is still missing; must not block
      */
     void lookFor(Cid cid, BooleanSupplier wanted) {
         if (!isOn()) {
@@ -90,8 +90,8 @@ final class Finder {
     }
 
     /**
-     * How the searches for things went, as far as the best of them: how many nodes were found, tried and refused. Empty if
-     * nobody was asked.
+     * Describes the most successful search for these CIDs: how many providers were found, tried and refused. Empty if
+     * there was no search.
      */
     String outcome(Cid... cids) {
         return Stream.of(cids)
@@ -103,7 +103,7 @@ final class Finder {
                 .orElse("");
     }
 
-    /** Looks for something as long as it is waited for, beginning a while from now, less and less often. */
+    /** Searches for providers after a short delay, and again with exponential backoff, until the want completes. */
     void lookWhile(Cid cid, CompletableFuture<?> want) {
         if (isOn()) {
             lookAfter(FIRST_WAIT, cid, want);

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches blocks from gateways that have delivered one already. What they give is stored, which serves all who wait for it,
- * so that nothing is fetched twice that comes over bitswap meanwhile. Any thread.
+ * Fetches blocks from trustless gateways that have delivered before. A fetched block is stored, which completes all
+ * wants for it; a block that arrives by bitswap first is not fetched. Thread-safe.
  */
 final class Gateways implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -44,13 +44,13 @@ final class Gateways implements AutoCloseable {
     private static final int MAX_MISSES = 8;
     private static final int FETCHES = 16;
     private static final int WAITING_FETCHES = 1024;
-    /** Connected nodes have so long to send a block. */
+    /** How long connected nodes have to send a block before gateways are asked. */
     private static final Duration HEAD_START = Duration.ofMillis(200);
 
     private final Supplier<@Nullable Blockstore> blocks;
     private final Workers workers;
     private final Lane lane;
-    /** Those that deliver, by peer, the last one to do so at the end. */
+    /** The gateways that have delivered, with the most recent one last. */
     private final Map<PeerId, Known> known = new LinkedHashMap<>();
 
     private static final class Known {
@@ -62,14 +62,14 @@ final class Gateways implements AutoCloseable {
         }
     }
 
-    /** @param blocks where blocks go; gives null while there is no store */
+    /** The supplier returns null while the datastore is unavailable. */
     Gateways(Supplier<@Nullable Blockstore> blocks, Executors executors, Lane lane) {
         this.blocks = blocks;
         workers = executors.workers("ipfsconnector.embedded.gateways", FETCHES, WAITING_FETCHES);
         this.lane = lane;
     }
 
-    /** Asks a gateway that was found for a block; if it gives it, it is asked for others, too. */
+    /** Requests a block from a newly found gateway, and remembers the gateway if it delivers. */
     CompletableFuture<Void> tryOut(PeerId peer, TrustlessGateway gateway, Cid cid) {
         return workers.call("too many blocks are fetched from gateways at once", () -> {
             fetch(new Known(gateway), peer, cid);
@@ -77,7 +77,7 @@ final class Gateways implements AutoCloseable {
         });
     }
 
-    /** Fetches a block if it does not come soon. */
+    /** Fetches a block from the known gateways unless the want completes soon. */
     void ask(Cid cid, CompletableFuture<?> want) {
         if (isEmpty()) {
             return;

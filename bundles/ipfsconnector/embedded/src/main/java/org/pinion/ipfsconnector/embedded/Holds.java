@@ -26,8 +26,8 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * The blocks that running adds and pins hold, and the marks of the collection that has to spare them. Any thread; changes
- * pass the gate of the blockstore.
+ * Protects the blocks of running adds and pins from garbage collection. Thread-safe; changes take the write lock of the
+ * blockstore.
  */
 final class Holds {
     private final Datastore datastore;
@@ -43,7 +43,7 @@ final class Holds {
         this.gate = gate;
     }
 
-    /** Starts to hold blocks. */
+    /** Opens a new hold, which the caller must close. */
     Kept keep() {
         gate.lock();
         try {
@@ -56,8 +56,8 @@ final class Holds {
     }
 
     /**
-     * Holds a block, whether it is here or not: if it is here after this call, no collection takes it. Returns whether
-     * it was not held by {@code kept} before.
+     * Holds a block, stored or not. If it exists after this call, no garbage collection removes it. Returns whether it
+     * is new to {@code kept}.
      */
     boolean hold(@Nullable Kept kept, Cid cid) {
         gate.lock();
@@ -71,17 +71,17 @@ final class Holds {
         }
     }
 
-    /** Whether no add or pin is running. Inside the gate. */
+    /** Whether no add or pin is running. Called under the lock. */
     boolean isEmpty() {
         return keeps.isEmpty();
     }
 
-    /** Leaves the rows alone from now on, because a successor numbers its own from zero. */
+    /** Stops modifying rows, because a successor numbers its holds from zero again. */
     void close() {
         closed = true;
     }
 
-    /** Lets blocks go. */
+    /** Releases the blocks of a hold. */
     void release(Kept kept) {
         gate.lock();
         try {
@@ -94,16 +94,16 @@ final class Holds {
     }
 
     /**
-     * Begins a collection.
+     * Registers the start of a garbage collection.
      *
-     * @throws ClusterException {@code UNAVAILABLE} if one runs already
+     * @throws ClusterException {@code UNAVAILABLE} if one is already running
      */
     void beginCollection() {
         gate.lock();
         try {
             if (collecting) {
                 throw new ClusterException(
-                        ErrorCode.UNAVAILABLE, "a garbage collection of this IPFS node runs already; wait for its end");
+                        ErrorCode.UNAVAILABLE, "a garbage collection of this IPFS node is already running; wait until it ends");
             }
             collecting = true;
         } finally {
@@ -112,8 +112,8 @@ final class Holds {
     }
 
     /**
-     * Marks what is held now, and from now on every block that is put or held. The pins must be listed after this call: a
-     * holder that lets go meanwhile has written its pin before.
+     * Marks the blocks that are held now, and every block that is stored or held from now on. The pins must be listed
+     * after this call, because a hold is released only after its pin has been written.
      */
     void markInto(MarkFilter filter) {
         gate.lock();

@@ -28,11 +28,11 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 
 /**
- * Blocks that a running add or pin needs: no collection takes them. The newest are in memory, the rest in rows, so that
- * its size does not matter. Guarded by the gate of the blockstore that made it.
+ * The blocks that one running add or pin protects from garbage collection. The newest are in memory and the rest in the
+ * datastore, so memory use is bounded. Guarded by the write lock of the blockstore.
  */
 final class Kept implements Keep {
-    /** Blocks in memory before they become rows. */
+    /** The number of blocks that are kept in memory before they are written as rows. */
     private static final int MAX_RECENT = 4096;
 
     private static final int MAX_GROUP = 1024;
@@ -47,7 +47,7 @@ final class Kept implements Keep {
         this.id = id;
     }
 
-    /** Adds a block; returns whether it was not there yet. */
+    /** Adds a block and returns whether it is new. */
     boolean add(Cid v1, Datastore datastore) {
         if (recent.contains(v1) || (spilled && datastore.contains(Space.NODE, NodeRows.kept(id, v1)))) {
             return false;
@@ -59,7 +59,7 @@ final class Kept implements Keep {
         return true;
     }
 
-    /** Puts everything into rows. */
+    /** Writes the blocks in memory as rows. */
     void spill(Datastore datastore) {
         if (recent.isEmpty()) {
             return;
@@ -71,7 +71,7 @@ final class Kept implements Keep {
         spilled = true;
     }
 
-    /** Hands everything over in groups; nothing may be added meanwhile. */
+    /** Passes all blocks to the consumer in batches. No block may be added meanwhile. */
     void forEach(Datastore datastore, Consumer<List<Cid>> groups) {
         List<Cid> some = new ArrayList<>(recent);
         if (spilled) {
@@ -88,7 +88,7 @@ final class Kept implements Keep {
         groups.accept(some);
     }
 
-    /** Forgets everything. */
+    /** Removes all blocks from this hold. */
     void clear(Datastore datastore) {
         recent.clear();
         if (spilled) {

@@ -17,13 +17,13 @@ import java.nio.ByteBuffer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
 
-/** Tells leaves from inner nodes without decoding them, so that walks need not read what they only have to hold. */
+/** Recognizes dag-pb leaves without decoding them, so that walks can hold a leaf without reading it. */
 final class Leaf {
     private static final long DATA = 1 << 3 | 2;
 
     private Leaf() {}
 
-    /** Whether a dag-pb block surely has no links; false for other codecs and for malformed blocks. */
+    /** Whether a dag-pb block certainly has no links; false for other codecs and for malformed blocks. */
     static boolean is(Cid cid, byte[] block) {
         if (cid.codec() != Cid.DAG_PB) {
             return false;

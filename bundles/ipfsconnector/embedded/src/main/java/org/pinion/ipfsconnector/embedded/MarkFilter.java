@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.pinion.ipld.multiformats.Multihash;
 
 /**
- * The marks of a garbage collection as a Bloom filter: its size is fixed and it writes nothing to a disk that may be full.
- * A false positive keeps a block of garbage until the next collection, which uses another seed. A store that is too large
- * for one filter is collected in passes, each for a share of the hashes. Any thread.
+ * The marks of a garbage collection, as a Bloom filter: its size is fixed and it writes nothing to a disk that may be
+ * full. A false positive keeps a block of garbage until the next collection, which uses another seed. A store that is
+ * too large for one filter is collected in passes, each for a share of the hashes. Thread-safe.
  */
 final class MarkFilter {
     /** 32 MiB. */
@@ -41,7 +41,7 @@ final class MarkFilter {
     private final int pass;
     private final int passes;
 
-    /** An empty filter for one of the passes, counted from 0, over a store of so many blocks. */
+    /** Creates an empty filter for one pass, counted from 0, over the given number of blocks. */
     MarkFilter(long blocks, long maxBits, int pass, int passes) {
         long bits = Math.min(maxBits, Math.max(MIN_BITS, blocks * BEST_BITS_PER_BLOCK));
         words = new AtomicLongArray((int) (bits / Long.SIZE));
@@ -53,7 +53,7 @@ final class MarkFilter {
         return (int) Math.max(1, (blocks * LEAST_BITS_PER_BLOCK + maxBits - 1) / maxBits);
     }
 
-    /** The pass that decides about a block. */
+    /** The pass that is responsible for a block. */
     static int passOf(Multihash hash, int passes) {
         return passes == 1 ? 0 : Math.floorMod(fingerprint(hash, 0), passes);
     }

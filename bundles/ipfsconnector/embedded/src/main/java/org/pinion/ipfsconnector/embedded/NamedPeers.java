@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes of cluster members and the origins of running pins. They are asked for blocks first, their connections are not
- * trimmed, and they are dialled again when a block does not come. Any thread.
+ * The nodes of cluster members and the origins of running pins. They are asked for blocks first, their connections are
+ * not trimmed, and they are redialled when a block does not arrive. Thread-safe.
  */
 final class NamedPeers {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     static final int MAX_MEMBERS = 256;
-    /** Absent peers that are dialled each time a block does not come. */
+    /** The maximum number of disconnected peers that are redialled each time a block does not arrive. */
     private static final int MAX_REDIALS = 32;
 
     private record Named(PeerId id, List<Multiaddr> addresses, Registration retention, Registration preference) {
@@ -51,9 +51,9 @@ final class NamedPeers {
     private final BlockExchange exchange;
     private final PeerLocator locator;
     private final PrivateMachines privateMachines;
-    /** The one that was named last is at the end. */
+    /** Ordered by the time of registration, with the most recent last. */
     private final Map<PeerId, Named> members = new LinkedHashMap<>();
-    /** Bounded by the pins that run. */
+    /** Bounded by the number of running pins. */
     private final List<Named> origins = new ArrayList<>();
 
     NamedPeers(Host host, BlockExchange exchange, PeerLocator locator, PrivateMachines privateMachines) {
@@ -63,7 +63,7 @@ final class NamedPeers {
         this.privateMachines = privateMachines;
     }
 
-    /** Adds and dials members; done when each was tried. Addresses without {@code /p2p} are left out. */
+    /** Adds and dials members; completes when each was tried. Addresses without {@code /p2p} are ignored. */
     CompletableFuture<Void> addMembers(List<Multiaddr> addresses) {
         List<Named> named = register(addresses);
         synchronized (this) {
@@ -82,7 +82,7 @@ final class NamedPeers {
         return dialAll(named);
     }
 
-    /** Nobody reports that a member left, so those that are not connected go first. */
+    /** The departure of a member is not reported, so disconnected members are evicted first. */
     private void evict() {
         if (members.size() <= MAX_MEMBERS) {
             return;
@@ -98,7 +98,7 @@ final class NamedPeers {
         }
     }
 
-    /** Adds and dials the origins of a pin, until the result is closed. */
+    /** Dials the origins of a pin and prefers them until the result is closed. */
     Registration addOrigins(List<Multiaddr> addresses) {
         if (addresses.isEmpty()) {
             return () -> {};

@@ -59,20 +59,20 @@ import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's host on the public network and the exchange of blocks on it. Any thread. */
+/** The node's libp2p host on the public network, with bitswap and content routing. Thread-safe. */
 final class Network implements PinWalk.Search, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     private static final String PROTOCOL_VERSION = "ipfs/0.1.0";
-    /** Connections of a node that asks strangers; as in Kubo. */
+    /** The connection watermarks of a node with routing; the values are Kubo's. */
     private static final int LOW_WATER = 32;
 
     private static final int HIGH_WATER = 96;
     private static final Duration GRACE = Duration.ofSeconds(20);
-    /** Inbound connections are refused only here: a DHT server gets far more than the high-water mark within one grace. */
+    /** The hard limit for inbound connections. A DHT server far exceeds the high-water mark within one grace period. */
     private static final int MAX_CONNECTIONS = 2048;
     /** Dead providers take at most half, which leaves the rest to the DHT and to members. */
     private static final int MAX_DIALS = 2 * Finder.MAX_DIALS;
-    /** Strangers may be on the other side of the world. */
+    /** The dial timeout on the public network, where latency can be high. */
     private static final Duration PUBLIC_DIAL = Duration.ofSeconds(5);
 
     private final Host host;
@@ -111,34 +111,34 @@ final class Network implements PinWalk.Search, AutoCloseable {
     }
 
     /**
-     * What a network is made of.
+     * The services from which the network is built.
      *
-     * @param hosts opens its host
-     * @param exchanges open the exchange of blocks
-     * @param routings open the DHT
-     * @param executors threads and time
+     * @param hosts opens the libp2p host
+     * @param exchanges opens bitswap
+     * @param routings opens the DHT
+     * @param executors provides threads and time
      */
     record Parts(HostFactory hosts, BlockExchanges exchanges, Routings routings, Executors executors) {}
 
-    /** Whether others can reach the node, and where. */
+    /** Whether other nodes can reach this one, and at which addresses. */
     Reach reach() {
         return Reach.of(Reach.State.valueOf(host.reachability().name()), host.addresses(), PublicNetwork::contains);
     }
 
-    /** The operator or the cluster named these addresses, which carry {@code /p2p}. */
+    /** Allows dials to addresses that the operator or the cluster configured; they carry {@code /p2p}. */
     private void name(List<Multiaddr> addresses) {
         addresses.forEach(address -> address.peerId().ifPresent(peer -> privateMachines.name(peer, List.of(address))));
     }
 
     /**
-     * Opens host and exchange.
+     * Opens the host and bitswap.
      *
-     * @param blocks the blockstore; gives null while there is none
-     * @throws ClusterException naming address and section if the host cannot listen
+     * @param blocks returns the blockstore, or null while the datastore is unavailable
+     * @throws ClusterException if the host cannot listen; the message names the address and the section
      */
     static Network open(EmbeddedSettings settings, Path keyFile, Parts parts, Supplier<@Nullable Blockstore> blocks) {
         HostSettings wanted = HostSettings.of(NodeKey.at(keyFile))
-                // as Kubo does, and several times faster than Noise on Java 17
+                // TLS first, as in Kubo; it is several times faster than Noise on Java 17
                 .withSecureChannels(List.of(SecureChannel.TLS, SecureChannel.NOISE))
                 .withListen(settings.listen())
                 .withAnnounce(settings.announce(), List.of())
@@ -193,7 +193,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
         }
     }
 
-    /** Asks connected nodes for a block, and while none has it, those that can be found. */
+    /** Requests a block from connected nodes, and searches for providers while none sends it. */
     CompletableFuture<byte[]> want(Cid cid, Duration timeout) {
         CompletableFuture<byte[]> want = exchange.get(cid, timeout);
         wanted(cid, want);
@@ -234,7 +234,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
                 .toList();
     }
 
-    /** Open connections. */
+    /** The open connections. */
     List<Link> links() {
         return host.connections().stream()
                 .map(connection -> {
@@ -251,7 +251,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
                 .toList();
     }
 
-    /** Remembered addresses of other nodes. */
+    /** The addresses of other nodes in the peerstore. */
     Map<PeerId, List<Multiaddr>> knownPeers() {
         Map<PeerId, List<Multiaddr>> known = new TreeMap<>();
         for (PeerId peer : host.peerstore().peers()) {
@@ -295,7 +295,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
                 stats.wants());
     }
 
-    /** Bytes that streams carried, by protocol. */
+    /** The bytes transferred on streams, by protocol. */
     Map<String, NodeBandwidth.Usage> bandwidth() {
         Map<String, NodeBandwidth.Usage> usage = new TreeMap<>();
         host.traffic()
@@ -305,7 +305,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
         return usage;
     }
 
-    /** Connects to a peer that somebody named who may say so, or fails. */
+    /** Connects to a peer that the operator or an authorized caller named, even at a private address. */
     CompletableFuture<Void> reach(PeerId peer, List<Multiaddr> addresses) {
         if (peer.equals(host.id())) {
             return CompletableFuture.failedFuture(
@@ -322,10 +322,10 @@ final class Network implements PinWalk.Search, AutoCloseable {
     }
 
     /**
-     * A block from here, else from connected nodes; then it is kept. No thread waits for it. Cancelling the future
-     * withdraws the request.
+     * Reads a block locally, or else fetches and stores it, without blocking a thread. Cancelling the future withdraws
+     * the request.
      *
-     * @param workers read and write the disk
+     * @param workers run the disk I/O
      */
     CompletableFuture<byte[]> fetch(Cid cid, Blockstore store, Duration timeout, Workers workers) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();

@@ -25,7 +25,7 @@ import org.pinion.spi.ErrorCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Blocks from here, else from connected nodes; those are kept. Blocks: worker threads only. */
+/** Reads blocks locally, or else fetches and stores them. It blocks, so only worker threads may use it. */
 final class NetworkReader implements BlockSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
 
@@ -39,7 +39,7 @@ final class NetworkReader implements BlockSource {
         this.timeout = timeout;
     }
 
-    /** The block's bytes; {@code TIMEOUT} if no connected node has it. */
+    /** Returns the block's bytes; fails with {@code TIMEOUT} if no node sends it. */
     @Override
     public byte[] get(Cid cid) {
         byte[] here = store.get(cid);
@@ -68,7 +68,7 @@ final class NetworkReader implements BlockSource {
                 failure);
     }
 
-    /** Stores a fetched block as long as there is room. */
+    /** Stores a fetched block if there is space for it. */
     static void keep(Blockstore store, Block block) {
         try {
             store.put(List.of(block), null);

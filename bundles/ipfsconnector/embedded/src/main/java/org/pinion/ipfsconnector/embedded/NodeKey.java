@@ -28,7 +28,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.DurableFiles;
 
-/** The node's own key, made once and kept in a file that only its owner can read. */
+/** The node's identity key, generated once and stored in a file that only its owner can read. */
 final class NodeKey {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -36,9 +36,9 @@ final class NodeKey {
     private NodeKey() {}
 
     /**
-     * Reads the key, or makes one.
+     * Reads the key, or generates it if the file does not exist.
      *
-     * @throws ClusterException {@code STORAGE} if the file cannot be read, written or understood
+     * @throws ClusterException {@code STORAGE} if the file cannot be read, written or parsed
      */
     static PrivateKey at(Path file) {
         try {

@@ -23,21 +23,21 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
 
 /**
- * Keys and values of the node's rows. Blocks themselves are in their own space, by multihash.
+ * Encodes the keys and values of the node's rows. The blocks themselves are in their own space, by multihash.
  *
  * <pre>
- * b &lt;multihash&gt;    = varint(bytes * 2 + leaf)   a block that is here; leaf: it has no links as dag-pb;
+ * b &lt;multihash&gt;    = varint(bytes * 2 + leaf)   a stored block; leaf: it has no links as dag-pb;
  *                    [CRC-32C]                  4 optional bytes, which earlier releases ignore
- * w &lt;multihash&gt;    = as b                       a block that is here, but that a crash may lose
+ * w &lt;multihash&gt;    = as b                       a stored block that is not synced yet
  * p &lt;CID&gt;          = depth name                 a pin: 4 bytes, -1 = everything; its name in UTF-8
  * s                = bytes blocks               8 bytes each, of all blocks
- * k &lt;id&gt; &lt;CIDv1&gt;   =                            held for the time being, by the holder of that 8-byte id
- * a &lt;multihash&gt;    = 8 bytes                    held until the pin of that add, or a later one, has come
+ * k &lt;id&gt; &lt;CIDv1&gt;   =                            a block in the hold with that 8-byte id
+ * a &lt;multihash&gt;    = 8 bytes                    held until the pin of that add, or a later one, arrives
  * d &lt;multihash&gt;    =                            a block that is corrupt, or whose bytes are missing
  * x &lt;CID&gt;          =                            a pin with a corrupt or missing block
  * m &lt;multihash&gt;                                 marks of an earlier release's collection; deleted at the start
- * n &lt;place&gt;        = mark multihash             to be announced soon; place: its SHA-256, which orders the DHT
- * r &lt;place&gt;        = mark multihash             to be announced again in this round
+ * n &lt;place&gt;        = mark multihash             a new key to provide; place: its SHA-256, the DHT key
+ * r &lt;place&gt;        = mark multihash             a key to reprovide in this round
  * t                = seconds paced strategy     when the round began, 8 bytes; 1 byte; text
  * h &lt;key&gt;          = value                      a row of the DHT server's record store
  * </pre>
@@ -93,7 +93,7 @@ final class NodeRows {
         return out.array();
     }
 
-    /** A row of what is to be announced: {@link #NEWS} or {@link #RENEWAL}. */
+    /** The key of a row in the provide queue; the prefix is {@link #NEWS} or {@link #RENEWAL}. */
     static byte[] announcement(byte prefix, Multihash hash) {
         byte[] place = Multihash.sha256(hash.bytes()).digest();
         return ByteBuffer.allocate(1 + place.length).put(prefix).put(place).array();
@@ -199,14 +199,14 @@ final class NodeRows {
     }
 
     /**
-     * A block that is here.
+     * The metadata of a stored block.
      *
      * @param bytes its size
      * @param leaf whether it is known to have no links when read as dag-pb
      * @param checksum its CRC-32C; null if it is small or an earlier release stored it
      */
     record Entry(int bytes, boolean leaf, @Nullable Integer checksum) {
-        /** Whether the block has to be read to know what is below it. */
+        /** Whether the block must be read to find its links. */
         boolean mayLink(Cid cid) {
             return cid.codec() != Cid.RAW && !(leaf && cid.codec() == Cid.DAG_PB);
         }

@@ -22,15 +22,15 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Finds what IPFS paths lead to. */
+/** Resolves IPFS paths to CIDs. */
 final class Paths {
     private Paths() {}
 
     /**
-     * The CID at the end of {@code /ipfs/<cid>/a/b}, {@code /ipld/<cid>} or the same without the first part.
+     * Resolves {@code /ipfs/<cid>/a/b}, {@code /ipld/<cid>}, or a path that starts with the CID.
      *
-     * @throws ClusterException {@code BAD_REQUEST}, {@code NOT_FOUND}, {@code NOT_SUPPORTED} for names, or what the
-     *     blocks fail with
+     * @throws ClusterException {@code BAD_REQUEST}, {@code NOT_FOUND}, {@code NOT_SUPPORTED} for IPNS, or the error of
+     *     the block source
      */
     static Cid resolve(String path, BlockSource blocks) {
         String rest = path.startsWith("/") ? path.substring(1) : "ipfs/" + path;

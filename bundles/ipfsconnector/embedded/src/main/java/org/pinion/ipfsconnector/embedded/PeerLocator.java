@@ -33,9 +33,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Lane;
 
-/** Connects to peers, and asks the routing for the new address of a peer whose dial fails. Any thread. */
+/** Connects to peers, and looks up the new address of a peer whose dial fails. Thread-safe. */
 final class PeerLocator {
-    /** Most peers that fail are dead, and their lookups must leave the DHT room for provider searches. */
+    /** Most peers that fail are dead, and their lookups must leave DHT capacity for provider searches. */
     private static final int MAX_RUNNING = 6;
 
     private static final int MAX_WAITING = 1024;
@@ -71,7 +71,9 @@ final class PeerLocator {
                 .toCompletableFuture();
     }
 
-    /** Dials a peer, and looks it up at once if that fails; for callers that have a backoff of their own, or a user. */
+    /**
+     * Dials a peer, and looks it up immediately if that fails. For user requests and callers with their own backoff.
+     */
     CompletableFuture<Void> connect(PeerId peer, List<Multiaddr> addresses) {
         return dial(peer, addresses).exceptionallyCompose(failure -> {
             if (!routing.isOn() || !mayHaveMoved(failure)) {
@@ -91,10 +93,10 @@ final class PeerLocator {
     }
 
     /**
-     * Looks a peer up in the background and dials it, unless that failed a short while ago.
+     * Looks a peer up in the background and dials it, unless that failed recently.
      *
-     * @param urgent whether it goes before the lookups that wait
-     * @param needed asked when its turn comes
+     * @param urgent whether the lookup precedes the queued ones
+     * @param needed checked just before the lookup starts
      * @return whether the peer is connected now
      */
     CompletableFuture<Boolean> relocate(PeerId peer, boolean urgent, BooleanSupplier needed) {
@@ -161,7 +163,7 @@ final class PeerLocator {
                 }));
     }
 
-    /** Dials what each source answers, until one dial succeeds. The dial backoff is by address, so new ones pass it. */
+    /** Dials the addresses from each source until one succeeds. Dial backoff is per address, so new ones are tried. */
     private CompletableFuture<Void> lookUpAndDial(PeerId peer) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<?>[] attempts = routing.lookUp(peer).stream()

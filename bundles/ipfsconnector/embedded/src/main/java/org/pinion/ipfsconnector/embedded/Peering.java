@@ -27,7 +27,7 @@ import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stays connected to some nodes: dials them again, less and less often while they are away. */
+/** Maintains connections to the configured peers, and redials them with exponential backoff. */
 final class Peering implements AutoCloseable {
     static final Duration FIRST_WAIT = Duration.ofSeconds(5);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
@@ -35,7 +35,7 @@ final class Peering implements AutoCloseable {
 
     private final Network network;
     private final Lane lane;
-    /** In the lane. */
+    /** Owned by the lane. */
     private final Map<PeerId, Peer> peers = new LinkedHashMap<>();
 
     private final Registration registration;
@@ -57,7 +57,7 @@ final class Peering implements AutoCloseable {
         });
     }
 
-    /** Keeps connections to these nodes from now on; the addresses carry {@code /p2p}. */
+    /** Starts maintaining connections to these nodes; the addresses carry {@code /p2p}. */
     void keep(List<Multiaddr> addresses) {
         run(() -> {
             for (Multiaddr address : addresses) {

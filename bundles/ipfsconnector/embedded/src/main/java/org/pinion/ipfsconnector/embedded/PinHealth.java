@@ -34,11 +34,11 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
-/** Decides which pins count as complete, and records what walks find out about them. Any thread; blocks on the disk. */
+/** Decides which pins count as complete, and records the findings of scans. Thread-safe; methods block on disk I/O. */
 final class PinHealth {
     static final String UNREADABLE_PINS = "records of the IPFS node's pins are corrupt";
 
-    /** The most blocks that a request for a status walks while damage is unlocated. */
+    /** The maximum number of blocks that a status request walks while damage is unlocated. */
     private static final int MAX_STATUS_BLOCKS = 20_000;
 
     private static final int MAX_ODD_PINS = 10;
@@ -59,7 +59,7 @@ final class PinHealth {
     }
 
     /**
-     * How a CID is held; other peers delete their copy on the strength of this answer. A damaged pin is unpinned.
+     * Returns the pin status of a CID; a damaged pin is unpinned. Other peers delete their copies based on this result.
      *
      * @throws ClusterException {@code UNAVAILABLE} for a large pin, or one whose codec is missing, while it is unknown
      *     whether damage affects it
@@ -140,7 +140,7 @@ final class PinHealth {
         }
     }
 
-    /** Walks every pin and records what is wrong with it; returns false if records of pins were unreadable. */
+    /** Walks every pin and records its defects; returns false if pin records were unreadable. */
     boolean scanAll(PinScan scan, BiConsumer<Root, PinScan.Result> results) {
         AtomicBoolean unreadable = new AtomicBoolean();
         try (Cursor<Root> roots = pins.list(() -> unreadable.set(true))) {
@@ -156,12 +156,12 @@ final class PinHealth {
         return !unreadable.get();
     }
 
-    /** A check that began in that {@link Damage#epoch} read every block of the pin. */
+    /** Records that a check that began in the given {@link Damage#epoch} read every block of the pin. */
     void repaired(Root root, long checkedIn) {
         ifStillPinned(root, () -> damage.pinRepaired(root.cid(), checkedIn));
     }
 
-    /** A walk can outlast its pin, whose blocks are then rightly gone. */
+    /** A walk can outlast its pin, whose blocks may then have been collected. */
     private void ifStillPinned(Root root, Runnable action) {
         pins.locked(root.cid(), () -> {
             if (Integer.valueOf(root.depth()).equals(pins.depth(root.cid()))) {
@@ -170,7 +170,7 @@ final class PinHealth {
         });
     }
 
-    /** Drops what is recorded about a CID that is not pinned any more. */
+    /** Drops the findings about a CID that is no longer pinned. */
     void forgetIfUnpinned(Cid cid) {
         if (!damage.hasPin(cid) && !oddPins.containsKey(cid) && !codecFaults.containsKey(cid)) {
             return;
@@ -184,7 +184,7 @@ final class PinHealth {
         });
     }
 
-    /** Never blocks. */
+    /** The problems of damaged, unsupported and unreadable pins. Never blocks. */
     List<Problem> problems() {
         List<Problem> all = new ArrayList<>(damage.problems());
         oddPins.values().stream().min(Comparator.comparing(Problem::since)).ifPresent(all::add);

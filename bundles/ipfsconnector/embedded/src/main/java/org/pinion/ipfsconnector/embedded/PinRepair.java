@@ -23,9 +23,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Makes damaged pins complete again. Any worker thread; one thread for each pin. */
+/** Repairs damaged pins by fetching their blocks again. Runs on worker threads, one for each pin. */
 final class PinRepair {
-    /** The first round fetches the known damage, the second what reading the whole pin has found besides. */
+    /** The first round fetches the known damaged blocks, later ones those that reading the whole pin revealed. */
     private static final int MAX_ROUNDS = 4;
 
     private final Blockstore blocks;
@@ -47,7 +47,7 @@ final class PinRepair {
     }
 
     /**
-     * Returns when the pin is complete or removed, or the repair is called off. Every block of the pin is read before it
+     * Returns when the pin is complete or removed, or the repair is cancelled. Every block of the pin is read before it
      * counts as complete, because damage seldom affects only one.
      *
      * @param started receives each walk before it runs
@@ -106,7 +106,7 @@ final class PinRepair {
         return running.containsValue(cid);
     }
 
-    /** Makes the repairs of a pin notice that it was removed. */
+    /** Wakes the repairs of a pin so that they notice its removal. */
     void wake(Cid cid) {
         running.forEach((walk, root) -> {
             if (root.equals(cid)) {

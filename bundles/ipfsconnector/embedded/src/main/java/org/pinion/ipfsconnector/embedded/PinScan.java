@@ -30,8 +30,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
 /**
- * Walks the local blocks of pins to the end, whatever it meets, in bounded memory and without writing marks. A complete
- * part that several pins share is walked once. For one thread.
+ * Walks the local blocks of pins in bounded memory, without writing marks, and continues past any defect. A complete
+ * sub-DAG that several pins share is walked once. For one thread.
  */
 final class PinScan {
     private static final int MAX_NAMED = 100;
@@ -49,11 +49,11 @@ final class PinScan {
     private @Nullable String codecFault;
 
     /**
-     * What a walk of one pin found.
+     * The findings for one pin.
      *
      * @param damaged the first of its corrupt or missing blocks
      * @param opaque a block whose links could not be followed, so that the pin may have blocks that were not visited
-     * @param oddity why the pin could not be made today, although nothing is damaged
+     * @param oddity why the pin could not be created today, although nothing is damaged
      * @param codecFault why a block is opaque, if the codec of a bundle is missing or fails
      */
     record Result(
@@ -62,7 +62,11 @@ final class PinScan {
             @Nullable String oddity,
             @Nullable String codecFault) {}
 
-    /** @param visitor receives every block of a pin, present or not, at least once; what it throws ends the walk */
+    /**
+     * Creates a scan.
+     *
+     * @param visitor receives every block of a pin, present or not, at least once; an exception from it ends the walk
+     */
     PinScan(Blockstore store, Consumer<Cid> visitor) {
         this.store = store;
         this.visitor = visitor;
@@ -80,7 +84,7 @@ final class PinScan {
         return this;
     }
 
-    /** Gets damaged blocks whose links are needed from elsewhere; the function returns null if it cannot. */
+    /** Sets the source of damaged blocks whose links are needed; the function returns null on failure. */
     PinScan fetching(Function<Cid, byte @Nullable []> from) {
         fetcher = from;
         return this;

@@ -40,11 +40,11 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.pintracker.PinErrors;
 
 /**
- * Walks a DAG depth first and fetches what is missing, many blocks at once. What was seen is held by a {@link Kept}, which
- * is also what keeps collections off. Runs on one worker thread; only arrivals come from others.
+ * Walks a DAG depth first and fetches missing blocks concurrently. Visited blocks are recorded in a {@link Kept}, which
+ * also protects them from garbage collection. Runs on one worker thread; other threads only deliver blocks.
  */
 final class PinWalk {
-    /** Bytes of blocks that all walks together may have on their way. */
+    /** The bytes that all walks together may have in flight. */
     private static final int MAX_FLIGHT_BYTES = 16 << 20;
 
     private static final int MAX_WANTS = 64;
@@ -52,7 +52,7 @@ final class PinWalk {
     private static final int USUAL_BLOCK_BYTES = 256 << 10;
     private static final long FIRST_SEARCH_NANOS = 500_000_000L;
     private static final long LAST_SEARCH_NANOS = 30_000_000_000L;
-    /** The walk itself watches the time; this only has to be longer. */
+    /** The timeout of a want. The walk enforces its own, so this one only has to be longer. */
     private static final Duration FAR = Duration.ofDays(1);
 
     private final Blockstore store;
@@ -63,7 +63,7 @@ final class PinWalk {
     private final Kept kept;
     private final Trail trail = new Trail(this::linksOf);
     private final Map<Step, CompletableFuture<byte[]>> wanted = new HashMap<>();
-    /** Bounded by the wants, and one entry that wakes. */
+    /** Bounded by the number of wants, plus a wake-up entry. */
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
 
     private boolean limitsDepth;
@@ -78,11 +78,11 @@ final class PinWalk {
             @Nullable Throwable failure) {}
 
     /**
-     * How a walk waits.
+     * How a walk waits for blocks.
      *
-     * @param patience how long it may go without a block
-     * @param nanoTime the clock to tell
-     * @param search asked now and then, less and less often, to find nodes that may have what does not come
+     * @param patience how long it may receive no block
+     * @param nanoTime a monotonic clock
+     * @param search asked, with exponential backoff, to find providers of blocks that do not arrive
      */
     record Watch(Duration patience, LongSupplier nanoTime, Search search) {}
 
@@ -101,8 +101,8 @@ final class PinWalk {
     /**
      * Prepares a walk.
      *
-     * @param walks walks that run now; they share what may be on its way
-     * @param calledOff asked before every step; call {@link #wake} when it changes
+     * @param walks the number of running walks, which share the in-flight limit
+     * @param calledOff checked before every step; call {@link #wake} when it changes
      */
     PinWalk(
             Blockstore store,
@@ -125,22 +125,22 @@ final class PinWalk {
         limitsDepth = true;
     }
 
-    /** How long no block came. Any thread. */
+    /** The time since the last progress. Thread-safe. */
     Duration waits() {
         return Duration.ofNanos(watch.nanoTime().getAsLong() - lastProgressNanos);
     }
 
-    /** Makes a waiting walk look whether it was called off. Any thread. */
+    /** Makes a waiting walk check whether it was cancelled. Thread-safe. */
     void wake() {
         arrivals.add(new Arrival(null, null, null));
     }
 
     /**
-     * Returns when everything down to that depth is here, or the walk was called off.
+     * Returns when all blocks down to the depth are stored, or the walk was cancelled.
      *
-     * @param depth levels below the root; negative = all
-     * @throws ClusterException {@code TIMEOUT} without progress, {@code STORAGE} when the store is full, and what the
-     *     exchange fails with
+     * @param depth levels below the root; negative for all
+     * @throws ClusterException {@code TIMEOUT} without progress, {@code STORAGE} when the store is full, or the error
+     *     of the exchange
      */
     void run(Cid root, int depth) throws InterruptedException {
         walks.incrementAndGet();
@@ -150,7 +150,7 @@ final class PinWalk {
             boolean asking = true;
             while (!calledOff.getAsBoolean()) {
                 takeArrivals();
-                // wants leave some at a time: a message for each would wake threads on both sides
+                // wants are sent in batches, because a message for each would wake threads on both sides
                 int window = window();
                 asking = wanted.size() < window && (asking || wanted.size() <= window * 3 / 4);
                 Step step = asking ? trail.next() : null;
@@ -236,7 +236,7 @@ final class PinWalk {
         }
     }
 
-    /** The first words tell the pin tracker not to retry; see {@link PinErrors#isPermanent}. */
+    /** The start of the message tells the pin tracker not to retry; see {@link PinErrors#isPermanent}. */
     private static ClusterException undecodable(Cid cid, IllegalArgumentException cause) {
         if (cause instanceof UnknownCodecException) {
             return new ClusterException(
@@ -255,7 +255,7 @@ final class PinWalk {
         }
         CompletableFuture<byte[]> want = exchange.get(step.cid(), FAR);
         wanted.put(step, want);
-        // it may have been put between the look and the want; then nobody tells the exchange any more
+        // the block may have been stored between the check and the want, in which case the exchange is not notified
         byte[] here = store.contains(step.cid()) ? store.get(step.cid()) : null;
         if (here != null) {
             want.cancel(false);
@@ -289,7 +289,7 @@ final class PinWalk {
             String outcome = watch.search().outcome(one, root);
             throw new ClusterException(
                     ErrorCode.TIMEOUT,
-                    "pinning " + root + ": no block came for "
+                    "pinning " + root + ": no block was received for "
                             + watch.patience().toSeconds() + " s (pin_timeout), "
                             + wanted.size() + " are wanted, one is " + one + "; no connected node has it"
                             + (outcome.isEmpty() ? "" : "; " + outcome));
@@ -342,7 +342,7 @@ final class PinWalk {
         return ClusterException.of(failure).getMessage();
     }
 
-    /** Restarts the time that {@link #waits} reports. */
+    /** Resets the time that {@link #waits} reports. */
     void progress() {
         lastProgressNanos = watch.nanoTime().getAsLong();
         searchAfterNanos = FIRST_SEARCH_NANOS;

@@ -34,14 +34,14 @@ import org.pinion.spi.informer.InformerTicks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes pins: fetches what is missing, then writes the root. Any worker thread; one thread for each pin. */
+/** Creates pins: fetches the missing blocks, then writes the pin record. Runs on worker threads, one for each pin. */
 final class Pinner {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     private static final int MAX_ORIGINS = 10;
-    /** Links of a full node of a shard. */
+    /** The number of links in a full node of a shard. */
     private static final int SHARD_NODE_LINKS = 5984;
 
-    /** Repairs that nobody waits for take turns, so each gives up sooner than a pin. */
+    /** Background repairs share a few workers, so each times out sooner than a pin. */
     private static final Duration BACKGROUND_PATIENCE = Duration.ofSeconds(30);
 
     private final Blockstore blocks;
@@ -80,9 +80,9 @@ final class Pinner {
     }
 
     /**
-     * Pins, or repairs a pin that is damaged.
+     * Creates a pin, or repairs it if it is damaged.
      *
-     * @param result completes when the pin is durable; if it is done before, the walk is given up
+     * @param result completes when the pin is durable; completing it earlier cancels the walk
      */
     void pin(Pin pin, CompletableFuture<Void> result) {
         Cid cid = pin.cid();
@@ -110,10 +110,10 @@ final class Pinner {
                 result.completeExceptionally(failure);
             }
         });
-        sync.request(durable); // also for one that was there: who put it may still wait for the disk
+        sync.request(durable); // also for an existing pin, whose write may not be synced yet
     }
 
-    /** Walks also below what is pinned already, when it was added again: the blocks need not be held any more then. */
+    /** Also walks an existing pin whose content was added again, in order to release the holds of that add. */
     private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result) throws InterruptedException {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
@@ -129,14 +129,14 @@ final class Pinner {
             watch(cid, walk, result);
             walk.run(cid, depth);
             if (pin.type() == PinType.SHARD && depth == 1 && !result.isDone() && isIndex(cid)) {
-                // such a shard lists lists of its blocks; the pin says 1 all the same, as in the reference
+                // such a shard has two levels of links, although its pin has depth 1, as in the reference
                 deep = 2;
                 walk.run(cid, deep);
             }
             if (epoch != blocks.damage().epoch()) {
                 walkAgain(new Root(cid, deep), result);
             }
-            // another add may have put some of it
+            // a concurrent add may have stored some of the blocks without syncing them
             blocks.settle();
             if (!isNew || pins.put(cid, deep, result::isDone)) {
                 blocks.damage().pinAdded(epoch);
@@ -180,7 +180,7 @@ final class Pinner {
         }
     }
 
-    /** Repairs a damaged pin unless that is under way; never creates a pin. Fails as {@link PinRepair#run} does. */
+    /** Repairs a damaged pin unless a repair is running; never creates a pin. Fails as {@link PinRepair#run} does. */
     void repairInBackground(Cid cid) {
         if (repair.isRunning(cid)) {
             return;
@@ -194,7 +194,7 @@ final class Pinner {
         }
     }
 
-    /** Removes a pin, damaged or not; harmless when there is none. */
+    /** Removes a pin, damaged or not; does nothing if there is none. */
     void unpin(Cid cid) {
         pins.remove(cid);
         health.forgetIfUnpinned(cid);
@@ -207,7 +207,7 @@ final class Pinner {
                 ErrorCode.UNAVAILABLE, "pinning " + cid + " was stopped: the IPFS node is closing", cause);
     }
 
-    /** How long the pin of a CID that runs has waited for a block; zero if there is none. */
+    /** How long the running pin of a CID has waited for a block; zero if none is running. */
     Duration waits(Cid cid) {
         PinWalk walk = running.get(cid);
         return walk == null ? Duration.ZERO : walk.waits();
@@ -231,7 +231,7 @@ final class Pinner {
         }
     }
 
-    /** Taking a damaged index for a plain shard would leave the shard's content unpinned. */
+    /** Fails for a damaged block, because mistaking an index for a plain shard would leave its content unpinned. */
     private byte[] fetched(Cid cid) {
         byte[] data = blocks.get(cid);
         if (data == null) {

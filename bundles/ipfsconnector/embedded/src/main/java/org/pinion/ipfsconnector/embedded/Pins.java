@@ -33,11 +33,11 @@ import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /**
- * The roots that the node holds. A CID has one pin: the newest replaces the one before. Any thread; blocks on the disk;
- * changes are durable when the call returns, but for {@link #put}.
+ * Stores the node's pin records. A CID has at most one, and a new one replaces it. Thread-safe; methods block on disk
+ * I/O. Changes are durable on return, except for {@link #put}.
  */
 final class Pins {
-    /** Everything below the root. */
+    /** The depth of a recursive pin. */
     static final int ALL = -1;
 
     private static final int STRIPES = 64;
@@ -55,7 +55,7 @@ final class Pins {
         }
     }
 
-    /** How deep a CID is pinned ({@link #ALL}, 0 = the root only), or null. */
+    /** Returns the depth of a pin ({@link #ALL}, or 0 for the root only), or null if the CID is not pinned. */
     @Nullable
     Integer depth(Cid cid) {
         byte[] value = row(cid);
@@ -82,7 +82,7 @@ final class Pins {
 
     /** Returns what to run once a sync that begins after this call has succeeded. */
     Runnable beforeSync(Cid cid) {
-        // the lock waits for a write that is under way
+        // the lock waits for a write in progress
         Lock stripe = stripe(cid);
         stripe.lock();
         try {
@@ -104,7 +104,7 @@ final class Pins {
         }
     }
 
-    /** How a CID is held when looked up for a pin of that depth: a recursive pin does not count as a direct one. */
+    /** Returns the status of a CID for a pin of the given depth. A recursive pin does not count as a direct one. */
     IpfsPinStatus status(Cid cid, int wantedDepth) {
         Integer depth = depth(cid);
         if (depth == null || (depth == 0) != (wantedDepth == 0)) {
@@ -118,8 +118,8 @@ final class Pins {
     }
 
     /**
-     * Writes a pin unless it was called off meanwhile; it is durable with the datastore's next sync. A removal of the same
-     * CID comes entirely before or after.
+     * Writes a pin unless it was cancelled; it becomes durable with the datastore's next sync. It is serialized with
+     * removals of the same CID.
      */
     boolean put(Cid cid, int depth, BooleanSupplier calledOff) {
         Lock stripe = stripe(cid);
@@ -145,13 +145,13 @@ final class Pins {
         }
     }
 
-    /** The name of a pin; empty = none. */
+    /** The name of a pin; empty if it has none. */
     String name(Cid cid) {
         byte[] value = row(cid);
         return value == null ? "" : NodeRows.name(value);
     }
 
-    /** Names a pin, if there is one; it keeps its name when it is put again. */
+    /** Sets the name of a pin, if it exists. The name is kept when the pin is written again. */
     void rename(Cid cid, String name) {
         Lock stripe = stripe(cid);
         stripe.lock();
@@ -167,7 +167,7 @@ final class Pins {
         }
     }
 
-    /** Removes a pin; harmless when there is none. */
+    /** Removes a pin; does nothing if there is none. */
     void remove(Cid cid) {
         Lock stripe = stripe(cid);
         stripe.lock();
@@ -199,7 +199,7 @@ final class Pins {
         return list(() -> {});
     }
 
-    /** The same; {@code onUnreadable} runs for each row, or range of rows, that is corrupt. */
+    /** Lists all readable pins, and runs {@code onUnreadable} for each corrupt row or range of rows. */
     Cursor<Root> list(Runnable onUnreadable) {
         return new ReadableRows<>(
                 datastore,
@@ -218,10 +218,10 @@ final class Pins {
     }
 
     /**
-     * A pin.
+     * A pin record.
      *
      * @param cid the root
-     * @param depth how many levels below it are held too; {@link #ALL} for everything
+     * @param depth the number of pinned levels below the root, or {@link #ALL}
      */
     record Root(Cid cid, int depth) {}
 }

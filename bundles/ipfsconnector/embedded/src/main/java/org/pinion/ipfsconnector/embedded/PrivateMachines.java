@@ -28,14 +28,15 @@ import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.libp2p.api.Reachability;
 
 /**
- * Keeps strangers from sending this node to machines of private networks. Those that the operator or the cluster named are
- * dialled; others never from a node that is on the public network, and never behind a name. Any thread.
+ * Keeps untrusted peers from directing this node to private networks. A private address is dialled if the operator or
+ * the cluster named it. Otherwise it is never dialled from a public node, and never if it is behind a DNS name.
+ * Thread-safe.
  */
 final class PrivateMachines implements DialGate {
     private static final int MAX_NAMED = 8192;
 
     private final BooleanSupplier isPublic;
-    /** Addresses and peers that were named, the last ones. */
+    /** The most recently allowed addresses and peers. */
     private final Map<Object, Boolean> named = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -45,12 +46,12 @@ final class PrivateMachines implements DialGate {
         }
     };
 
-    /** @param isPublic whether everybody can reach this node */
+    /** The supplier reports whether this node is publicly reachable. */
     PrivateMachines(BooleanSupplier isPublic) {
         this.isPublic = isPublic;
     }
 
-    /** Somebody who may say so wants these addresses to be dialled. */
+    /** Allows a peer and addresses that the operator or the cluster named. */
     synchronized void name(PeerId peer, Collection<Multiaddr> addresses) {
         named.put(peer, true);
         addresses.forEach(address -> named.put(address.withoutPeerId(), true));
@@ -65,12 +66,12 @@ final class PrivateMachines implements DialGate {
         if (PublicNetwork.contains(ip) || isNamed(address)) {
             return true;
         }
-        // addresses in numbers were sorted out where they were heard: what is left comes from the same private network
+        // IP addresses were filtered when they were received, so the remaining ones come from the same private network
         boolean isNumber = PublicNetwork.ip(address).isPresent();
         return isNumber && (isNamed(peer) || !isPublic.getAsBoolean());
     }
 
-    /** True if others reached us at a public address, or a machine's own one is public. */
+    /** Whether other peers reached this node at a public address, or one of its interfaces has a public address. */
     static boolean isPublic(Host host) {
         return host.reachability() == Reachability.PUBLIC
                 || host.addresses().stream()
@@ -78,7 +79,7 @@ final class PrivateMachines implements DialGate {
                                 address.has("ip4") && PublicNetwork.contains(address) && isOfMachine(address));
     }
 
-    /** False for an address that only a router has. */
+    /** False for an address that belongs only to a NAT router. */
     private static boolean isOfMachine(Multiaddr address) {
         try {
             return NetworkInterface.getByInetAddress(PublicNetwork.ip(address).orElseThrow()) != null;

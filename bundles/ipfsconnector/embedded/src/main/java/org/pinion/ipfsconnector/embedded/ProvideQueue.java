@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Datastore.Row;
 
 /**
- * A position in one kind of {@link AnnouncedRows}. It cycles through the rows, so that neither keys that keep failing nor
- * keys that keep arriving starve the others. For one thread.
+ * A position in one range of {@link AnnouncedRows}. It cycles through the rows, so that neither keys that keep failing
+ * nor keys that keep arriving starve the others. For one thread.
  */
 final class ProvideQueue {
     private final byte[] start;
@@ -36,7 +36,7 @@ final class ProvideQueue {
     /**
      * Returns the next batch; empty if no row is due.
      *
-     * @param read returns the first due rows from a key on
+     * @param read returns the first due rows, starting at a key
      */
     List<Row> next(Function<byte[], List<Row>> read) {
         List<Row> batch = read.apply(cursor);
@@ -49,7 +49,7 @@ final class ProvideQueue {
         return batch;
     }
 
-    /** Notes the rows of a batch that stay in the queue. */
+    /** Records the rows of a batch that stay in the queue. */
     void failed(List<Row> rows) {
         if (!rows.isEmpty()) {
             lastFailed = rows.get(rows.size() - 1).key();

@@ -20,7 +20,7 @@ import org.pinion.spi.ipfsnode.NodeRouting.Announced;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The figures of {@code provide stat}. They count only keys whose provider records were accepted. Any thread. */
+/** The statistics of {@code provide stat}. They count only keys whose provider records were accepted. Thread-safe. */
 final class ProvideStats {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
 

@@ -27,7 +27,7 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
-/** Reaches providers: over HTTP if they are gateways, else by connecting to them. Any thread. */
+/** Contacts providers: over HTTP if they are gateways, otherwise by a libp2p connection. Thread-safe. */
 record ProviderConnector(
         Host host,
         BlockExchange exchange,

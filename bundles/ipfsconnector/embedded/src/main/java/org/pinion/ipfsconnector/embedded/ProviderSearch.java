@@ -34,21 +34,21 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
 /**
- * The search for the providers of one CID, in rounds. A round ends when the sources have no more providers, or when enough
- * further ones are connected. Providers that failed before are dialled last. Belongs to the lane, except where said.
+ * The search for the providers of one CID, in rounds. A round ends when the sources have no more providers, or when
+ * enough new ones are connected. Providers that failed before are dialled last. Owned by the lane unless noted.
  */
 final class ProviderSearch {
-    /** New connections that end a round. Those of earlier rounds do not count, as they have not delivered. */
+    /** The number of new connections that ends a round. Those of earlier rounds have not delivered and do not count. */
     private static final int ENOUGH = 10;
 
     private static final int MAX_NAMES = 4096;
     private static final int MAX_CANDIDATES = 1024;
-    /** Dials that may be within their head start. Silent providers lose their slot when it ends. */
+    /** Concurrent dials within their head start. An unresponsive provider loses its slot when the head start ends. */
     private static final int SLOTS = 32;
 
     private static final Duration HEAD_START = Duration.ofMillis(250);
 
-    /** What a search does to the network. */
+    /** The network operations that a search needs. */
     interface Connector {
         /** Connects to a provider, or gets the block from it over HTTP. */
         CompletableFuture<Void> reach(Provider provider, Cid wanted);
@@ -56,7 +56,7 @@ final class ProviderSearch {
         /** Looks up a provider that was not reached; completes with whether it is connected then. */
         CompletableFuture<Boolean> relocate(Provider provider, BooleanSupplier needed);
 
-        /** Whether the last dial of a peer failed, whoever made it. */
+        /** Whether the last dial of a peer failed, regardless of its caller. */
         boolean hasFailed(PeerId peer);
 
         /** Lets bitswap ask a peer first. */
@@ -64,17 +64,17 @@ final class ProviderSearch {
     }
 
     /**
-     * What all searches share.
+     * The state that all searches share.
      *
-     * @param dials the providers that are being dialled, and for how many searches
+     * @param dials the providers that are being dialled, each with its number of searches
      */
     record Shared(List<ProviderSource> sources, Connector connector, Map<PeerId, Integer> dials, Lane lane) {}
 
     /**
-     * How a search went so far.
+     * The progress of a search.
      *
      * @param lastRefusal why the last provider was not reached
-     * @param failure why the sources gave no answer; empty if one did
+     * @param failure why no source responded; empty if one did
      */
     record Outcome(int found, int tried, int refused, String lastRefusal, String failure) {
         String text() {
@@ -128,7 +128,7 @@ final class ProviderSearch {
         this.shared = shared;
     }
 
-    /** Any thread. */
+    /** The progress so far. Thread-safe. */
     Outcome outcome() {
         return outcome;
     }
@@ -138,7 +138,7 @@ final class ProviderSearch {
         return !closed && wanted.getAsBoolean();
     }
 
-    /** Begins a round. A slow source that is still searching goes on, and does not keep the others from being asked. */
+    /** Starts a round. A slow source continues its earlier query and does not delay the others. */
     void nextRound(BooleanSupplier stillWanted) {
         wanted = stillWanted;
         connectedThisRound = 0;

@@ -39,7 +39,7 @@ final class ReadableRows<T> implements Cursor<T> {
         this.onSkip = onSkip;
     }
 
-    /** For scans in which a skipped row does no harm. */
+    /** Starts a scan that skips corrupt rows silently. */
     static <T> Cursor<T> of(Datastore datastore, byte[] from, Function<Row, T> decoder) {
         return new ReadableRows<>(datastore, from, decoder, () -> {});
     }

@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs damage in the background: finds the pins of damaged blocks, notifies the pin tracker, and repairs a few pins at
- * a time, with exponential backoff. It does not depend on the tracker, which knows only the cluster's pins. Any thread.
+ * Repairs damage in the background: finds the pins of damaged blocks, notifies the pin tracker, and repairs a few pins
+ * at a time, with exponential backoff. It does not rely on the tracker, which knows only the cluster's pins.
+ * Thread-safe.
  */
 final class RepairScheduler implements Damage.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -66,7 +67,7 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
     private Duration delay = FIRST_DELAY;
     private @Nullable Cancellable timer;
 
-    /** @param storages gives null while there is no datastore */
+    /** The supplier returns null while the datastore is unavailable. */
     RepairScheduler(Supplier<@Nullable Storage> storages, Part<PinTracker> tracker, Executors executors) {
         this.storages = storages;
         this.tracker = tracker;
@@ -74,7 +75,7 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
         workers = executors.workers("ipfsconnector.embedded.repairs", MAX_REPAIRS + 1, MAX_REPAIRS + 1);
     }
 
-    /** Takes up the damage of a storage that was just opened. */
+    /** Resumes the repairs of a repository that was just opened. */
     void resume() {
         trackerBehind.set(true);
         wake();
@@ -155,7 +156,7 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
         });
     }
 
-    /** On a worker. */
+    /** Runs on a worker thread. */
     private void audit(Storage storage, boolean rereads) {
         Damage damage = storage.damage();
         Blockstore blocks = storage.blocks();

@@ -32,16 +32,16 @@ import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsnode.NodeRouting;
 
-/** The node's routing as others in this process use it, and its announcements. Any thread. */
+/** Offers the node's routing to other bundles, and owns the scheduler that provides its content. Thread-safe. */
 final class Routes implements NodeRouting, AutoCloseable {
-    /** Longer than a start, a short outage or the search for a relay. */
+    /** How long providing may fail before it is reported: longer than a start, a short outage or a relay search. */
     private static final Duration PROVIDE_PATIENCE = Duration.ofMinutes(15);
 
     private final ContentRouting routing;
     private final LastingProblem notProviding;
     private final Announcements announcements;
 
-    /** Announces what the settings want from now on. */
+    /** Starts providing according to the plan, if the routing includes the DHT. */
     Routes(
             ContentRouting routing,
             EmbeddedSettings settings,
@@ -69,7 +69,7 @@ final class Routes implements NodeRouting, AutoCloseable {
                                 + "; check its connectivity and ipfs_connector.embedded.routing_bootstrap");
     }
 
-    /** Empty when the settings want nobody to be asked. */
+    /** Returns this service, or empty if routing is disabled. */
     Optional<NodeRouting> offered() {
         return routing.isOn() ? Optional.of(this) : Optional.empty();
     }

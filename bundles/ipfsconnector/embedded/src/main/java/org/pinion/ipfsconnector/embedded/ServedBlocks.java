@@ -21,7 +21,7 @@ import org.pinion.ipfsconnector.embedded.NodeRows.Entry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.libp2p.api.ExchangeBlockstore;
 
-/** What others may ask for: everything that is here. */
+/** Gives bitswap read access to all local blocks. */
 record ServedBlocks(Supplier<@Nullable Blockstore> blocks) implements ExchangeBlockstore {
     @Override
     public Optional<byte[]> get(Cid cid) {

@@ -21,14 +21,14 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
 
 /**
- * Brings what several callers wrote to the disk with one sync, which is left to the pin set's writes while there are any: a
- * sync of ours would hold up the next of them. Any thread.
+ * Group commit for pins: one fsync covers the writes of several callers. While the pin set is being written, its fsyncs
+ * are used instead, because an additional one would delay them. Thread-safe.
  */
 final class SharedSync {
     private static final Duration PATIENCE = Duration.ofMillis(5);
 
     private final Datastore datastore;
-    /** Bounded by the pins that run. */
+    /** Bounded by the number of running pins. */
     private List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
     private boolean running;
@@ -38,8 +38,8 @@ final class SharedSync {
     }
 
     /**
-     * Completes {@code durable} once everything that the caller wrote before is on disk, or fails it as the sync does. The
-     * caller syncs itself, for all who come meanwhile too, unless another one is at it.
+     * Completes {@code durable} when all earlier writes of the caller are durable, or fails it with the sync's error.
+     * Unless a sync is running, the calling thread syncs, also for requests that arrive meanwhile.
      */
     void request(CompletableFuture<Void> durable) {
         synchronized (this) {

@@ -27,7 +27,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.OfflineBlockCheck;
 
-/** The part of {@code state verify --blocks} that knows the node's rows. */
+/** Verifies the blocks and pins of a stopped node, for {@code state verify --blocks}. */
 public final class StoppedNodeCheck implements OfflineBlockCheck {
     /** For {@code ServiceLoader}. */
     public StoppedNodeCheck() {}

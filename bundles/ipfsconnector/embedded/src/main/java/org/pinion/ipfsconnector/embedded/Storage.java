@@ -19,7 +19,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.informer.InformerTicks;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
-/** What is opened for one datastore. */
+/** The node's repository in one datastore: its blocks and pins, and the objects that maintain them. */
 record Storage(Datastore datastore, Blockstore blocks, Pins pins, PinHealth health, Pinner pinner) {
     static Storage open(
             Datastore datastore,
@@ -46,7 +46,7 @@ record Storage(Datastore datastore, Blockstore blocks, Pins pins, PinHealth heal
         return new Verifier(blocks, health);
     }
 
-    /** How a CID is pinned, damaged or not. */
+    /** The recorded pin status of a CID, regardless of damage. */
     IpfsPinStatus recordedStatus(Cid root) {
         Integer depth = pins.depth(root);
         return depth == null ? IpfsPinStatus.UNPINNED : pins.status(root, depth);

@@ -23,7 +23,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.health.Problem;
 
-/** How much the node may store, and since when that is not enough. Any thread. */
+/** Enforces {@code storage_max}, and reports since when it is reached. Thread-safe. */
 final class StorageLimit {
     private static final String SETTING = "ipfs_connector.embedded.storage_max";
 
@@ -31,7 +31,7 @@ final class StorageLimit {
     private final InstantSource clock;
     private @Nullable Refusal refusal;
 
-    /** The first blocks that had no room; the node is full for as long as they would not fit. */
+    /** The first write that was refused. The node counts as full until a write of that size would fit. */
     private record Refusal(long wanted, Instant since) {}
 
     StorageLimit(long maxBytes, InstantSource clock) {
@@ -40,10 +40,10 @@ final class StorageLimit {
     }
 
     /**
-     * Fails if a block may not be stored.
+     * Throws if a block may not be stored.
      *
-     * @param stored bytes of blocks that are there
-     * @param more bytes that are to come together with this one
+     * @param stored the bytes of the blocks that are already stored
+     * @param more the bytes of the current batch, including this block
      */
     void check(Block block, long stored, long more) {
         int bytes = block.data().length;
@@ -68,7 +68,7 @@ final class StorageLimit {
         }
     }
 
-    /** What is wrong while there are so many bytes of blocks. */
+    /** The problem to report when the blocks have the given total size. */
     synchronized List<Problem> problems(long bytes) {
         Refusal first = refusal;
         if (first == null || bytes + first.wanted() <= maxBytes) {
@@ -83,10 +83,10 @@ final class StorageLimit {
     }
 
     /**
-     * What the node has and may have.
+     * Returns the size of the repository and its effective limit.
      *
-     * @param bytes of all blocks
-     * @param available bytes that the disk has room for
+     * @param bytes the size of all blocks
+     * @param available the free space of the disk, in bytes
      */
     RepoStat stat(long bytes, long available) {
         return new RepoStat(bytes, available < maxBytes - bytes ? bytes + available : maxBytes);

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.part.Part;
 
-/** What is opened for the datastore, which may be away for a while or be replaced. Any thread. */
+/** Opens the repository of the current datastore, which may be unavailable or be replaced. Thread-safe. */
 final class Storages {
     private final Part<Datastore> datastore;
     private final Function<Datastore, Storage> opener;
-    /** One, but for the moment in which the datastore changes. */
+    /** Has one entry, except while the datastore is being replaced. */
     private final Map<Datastore, Storage> opened = new ConcurrentHashMap<>();
 
     /**
-     * Opens nothing before it is used.
+     * Opens the repository lazily.
      *
      * @param opener called once for each datastore
      */
@@ -51,19 +51,19 @@ final class Storages {
         }
     }
 
-    /** Null while there is no datastore. */
+    /** Returns the repository, or null while the datastore is unavailable. */
     @Nullable
     Storage now() {
         Datastore there = datastore.now();
         return there == null ? null : of(there);
     }
 
-    /** Waits for a datastore that is away, so it may block. */
+    /** Returns the repository; blocks while the datastore is unavailable. */
     Storage get() {
         return of(datastore.get());
     }
 
-    /** Does something at once, or when there is a datastore; never blocks. */
+    /** Runs a task now, or when the datastore becomes available. Never blocks. */
     <R> CompletionStage<R> call(Function<Storage, ? extends CompletionStage<R>> task) {
         return datastore.call(there -> task.apply(of(there)));
     }

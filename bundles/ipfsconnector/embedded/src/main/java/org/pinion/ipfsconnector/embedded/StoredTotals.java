@@ -20,9 +20,9 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 
-/** The size and number of all blocks, as the datastore has them when it is opened. */
+/** The total size and number of blocks, as read when the datastore is opened. */
 record StoredTotals(long bytes, long blocks) {
-    /** Counts the entries of the blocks if the row of the totals is corrupt. */
+    /** Reads the totals, or recounts the block entries if their row is corrupt. */
     static StoredTotals load(Datastore datastore) {
         try {
             byte[] stat = datastore.get(Space.NODE, NodeRows.STAT);

@@ -18,7 +18,7 @@ import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.informer.InformerTicks;
 import org.pinion.spi.ipfsconnector.GarbageRun;
 
-/** A garbage collection whose end the informers hear of: there is more room. */
+/** A garbage collection that triggers the informers when it is closed, so that they report the freed space. */
 final class ToldCollection implements GarbageRun {
     private final Collector collector;
     private final InformerTicks ticks;

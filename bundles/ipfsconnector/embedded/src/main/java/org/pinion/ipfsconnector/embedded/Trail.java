@@ -24,8 +24,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
 /**
- * Where a walk through a DAG is: the nodes above it, each with the links that are still to be followed. Links of nodes far
- * above are dropped when there are too many and read again later, so memory stays bounded. A node that does not fit on
+ * The stack of a depth-first DAG walk: the ancestors of the current node, each with its remaining links. The links of
+ * distant ancestors are dropped and reread when there are too many, which bounds memory. A node that does not fit on
  * the stack is deferred until the stack is empty, so a DAG of any depth can be walked. For one thread.
  */
 final class Trail {
@@ -38,7 +38,7 @@ final class Trail {
     private int links;
     private int firstLoaded;
 
-    /** Reads links of a node again with {@code reader}. */
+    /** The reader loads the links of a node again after they were dropped. */
     Trail(Function<Cid, List<Cid>> reader) {
         this.reader = reader;
     }
@@ -61,8 +61,8 @@ final class Trail {
      * A link to follow.
      *
      * @param cid its target
-     * @param depth levels below the target that are wanted too; negative = all
-     * @param level how far the target is below the root
+     * @param depth the wanted levels below the target; negative for all
+     * @param level the distance of the target from the root
      */
     record Step(Cid cid, int depth, int level) {
         Step to(Cid child) {
@@ -71,7 +71,7 @@ final class Trail {
     }
 
     /**
-     * Goes into a node: its links come next.
+     * Pushes a node, so that its links are followed next.
      *
      * @throws ClusterException {@code TOO_LARGE} if neither the stack nor the queue of deferred nodes has space
      */
@@ -99,7 +99,7 @@ final class Trail {
         }
     }
 
-    /** The next link to follow, or null when all were. */
+    /** Returns the next link to follow, or null at the end of the walk. */
     @Nullable
     Step next() {
         while (!nodes.isEmpty() || !deferred.isEmpty()) {

@@ -21,13 +21,13 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
-/** The rows of blocks that a crash would lose. */
+/** Updates the rows of blocks that are not synced yet and that a crash would lose. */
 final class UnsettledRows {
     private static final int MAX_CHANGES = 4096;
 
     private UnsettledRows() {}
 
-    /** Makes changes for every row; they are written in batches. */
+    /** Applies a change to every such row, and writes the changes in batches. */
     static void forEach(Datastore datastore, BiConsumer<WriteBatch, Row> change) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         try (Cursor<Row> rows = ReadableRows.of(datastore, NodeRows.from(NodeRows.UNSETTLED), row -> row)) {

@@ -26,7 +26,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 
-/** Verifies the blocks and pins of a running or a stopped node; see {@link NodeIntegrity}. Any thread. */
+/** Verifies the blocks and pins of a running or a stopped node; see {@link NodeIntegrity}. Thread-safe. */
 final class Verifier {
     private static final int MAX_REMEMBERED = 100_000;
 
@@ -44,7 +44,7 @@ final class Verifier {
         try (Cursor<Cid> all = blocks.list()) {
             for (Cid cid = all.next(); cid != null; cid = all.next()) {
                 Multihash hash = cid.multihash();
-                // without an entry it has been collected meanwhile
+                // a block without an entry has been collected meanwhile
                 boolean intact = blocks.verify(hash) != null || blocks.recordedEntry(hash) == null;
                 if (!intact && damaged.size() < MAX_REMEMBERED) {
                     damaged.add(hash);

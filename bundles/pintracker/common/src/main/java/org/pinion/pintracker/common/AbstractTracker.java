@@ -67,9 +67,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A tracker but for where it keeps its rows and when it asks the IPFS node. Its service is there at once; queue and
- * rows are made from the datastore, the pin set and the node's pins in the background, as soon as these are there, and
- * again when one of them was replaced. Changes of the pin set that nobody told it of are found then.
+ * The base class of pin trackers. A subclass decides where rows are kept and when the IPFS node is consulted.
+ *
+ * <p>The service is available immediately. The queue and the rows are rebuilt in the background from the datastore, the
+ * pin set and the node's pins, as soon as these are available and whenever one of them is replaced. That also finds
+ * changes of the pin set of which the tracker was not notified.
  */
 public abstract class AbstractTracker
         implements PinTracker,
@@ -81,16 +83,16 @@ public abstract class AbstractTracker
                 RetainedCopies,
                 FigureSource,
                 ProblemSource {
-    /** Threads that read for callers or compare with the IPFS node. */
+    /** Threads that serve reads and reconcile with the IPFS node. */
     private static final int WORKERS = 4;
 
     private static final int MAX_CALLS = 1024;
-    /** What callers hear when a task has no room or no time left. */
-    static final String BUSY = "the pin tracker is busy or ends";
+    /** The error of a task that a full or closed worker pool rejects. */
+    static final String BUSY = "the pin tracker is busy or stopping";
 
     private static final Duration RETRY_WAIT = Duration.ofMinutes(1);
     private static final Duration RECOVER_WAIT = Duration.ofMinutes(5);
-    /** By then whoever tells of changes of the pin set knows this tracker. */
+    /** After this delay the notifier of pin set changes has bound this tracker. */
     private static final Duration SETTLED = Duration.ofSeconds(1);
 
     private final Logger log;
@@ -107,28 +109,28 @@ public abstract class AbstractTracker
     private final Part<IpfsConnector> ipfs;
     private final Part<PinState> state;
     private final Part<Datastore> store;
-    /** Whose rows were read last; in the lane. */
+    /** The datastore whose rows were loaded last; owned by the lane. */
     private @Nullable Datastore known;
 
     /**
-     * What makes a tracker another one.
+     * The properties in which trackers differ.
      *
-     * @param name in threads and logs, for example {@code pintracker.map}
-     * @param rows makes what remembers, over the datastore
-     * @param settings its section
-     * @param missing what becomes of a pinned row when the node does not hold the pin any more; gets the time in ms
+     * @param name the name in threads and logs, for example {@code pintracker.map}
+     * @param rows creates the row store on top of the datastore
+     * @param settings the tracker's section
+     * @param missing creates the row of a pin that the node has lost
      */
     public record Kind(
             String name, Function<Part<Datastore>, TrackRows> rows, TrackerSettings settings, LostRow missing) {}
 
-    /** Makes the row of a pin that the node held and does not hold any more. */
+    /** Creates the row of a pin that the node held and has lost. */
     @FunctionalInterface
     public interface LostRow {
-        /** The row; {@code nowMillis} is milliseconds since 1970. */
+        /** Returns the row; {@code nowMillis} is in milliseconds since the epoch. */
         TrackRow at(long nowMillis);
     }
 
-    /** What it works on may still be away. */
+    /** Starts the tracker. The services that it uses need not be available yet. */
     protected AbstractTracker(Kind kind, BundleContext context, Executors executors, Secrets secrets) {
         log = LoggerFactory.getLogger("org.pinion." + kind.name);
         parts = new Parts(context);
@@ -176,12 +178,12 @@ public abstract class AbstractTracker
         engine.later(SETTLED, this::untoldChanges);
     }
 
-    /** Takes changed settings without a restart. */
+    /** Applies changed settings without a restart. */
     protected final void settings(TrackerSettings changed) {
         engine.settings(changed);
     }
 
-    /** Stops what runs; it is taken up again from the pin set and the rows. */
+    /** Cancels all operations. A successor resumes them from the pin set and the rows. */
     public final void stop() {
         engine.ending();
         workers.close();
@@ -189,7 +191,7 @@ public abstract class AbstractTracker
         parts.close();
     }
 
-    /** Somebody wants to hear of changed statuses. */
+    /** Binds a listener for status changes. */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
@@ -199,7 +201,7 @@ public abstract class AbstractTracker
         listeners.add(came);
     }
 
-    /** Somebody wants to hear of operations on the IPFS node. */
+    /** Binds a listener for operations on the IPFS node. */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
@@ -209,12 +211,12 @@ public abstract class AbstractTracker
         engine.heard().add(came);
     }
 
-    /** That one goes. */
+    /** Unbinds a listener for operations on the IPFS node. */
     public final void removeOperationListener(OperationListener gone) {
         engine.heard().remove(gone);
     }
 
-    /** A listener goes. */
+    /** Unbinds a listener for status changes. */
     public final void removeListener(StatusListener gone) {
         listeners.remove(gone);
     }
@@ -227,7 +229,7 @@ public abstract class AbstractTracker
         began();
     }
 
-    /** What a predecessor remembered is read. */
+    /** Loads the rows that a predecessor stored. */
     private void storeChanged() {
         engine.inLane(() -> {
             Datastore there = store.now();
@@ -255,7 +257,7 @@ public abstract class AbstractTracker
         return pins == null ? 0 : pins.size();
     }
 
-    /** In parts, so that changes of the pin set have their turn. */
+    /** Loads in batches, so that changes of the pin set are not delayed. */
     private void load(Datastore from, @Nullable Cid after) {
         if (!from.equals(known)) {
             return;
@@ -266,7 +268,7 @@ public abstract class AbstractTracker
                 engine.inLane(() -> load(from, last));
             }
         } catch (ClusterException e) {
-            log.warn("reading what was remembered stops, the datastore answers in its place: {}", e.getMessage());
+            log.warn("cannot load the tracker's rows, reading them from the datastore instead: {}", e.getMessage());
         }
     }
 
@@ -350,18 +352,18 @@ public abstract class AbstractTracker
         return engine.queuedPins();
     }
 
-    /** The status of one CID, from what is remembered. */
+    /** Returns the recorded status of one CID, without consulting the IPFS node. */
     protected final CompletionStage<PinInfo> known(Cid cid) {
         return read(() -> CallerWaits.call(workers, BUSY, () -> statuses.known(cid)));
     }
 
-    /** The status of one CID, compared with the IPFS node first; {@code cluster_error} when that fails. */
+    /** Returns the status of one CID after checking it with the IPFS node; {@code cluster_error} if the check fails. */
     protected final CompletionStage<PinInfo> checked(Cid cid) {
         return read(() -> CallerWaits.call(workers, BUSY, () -> statuses.check(cid, false))
                 .thenCompose(found -> found));
     }
 
-    /** Waits for what is read without one of the few threads. */
+    /** Waits for the pin set and the rows without occupying one of the few workers. */
     private <T> CompletionStage<T> read(Supplier<CompletionStage<T>> task) {
         return engine.takenUp()
                 .thenCompose(
@@ -382,7 +384,7 @@ public abstract class AbstractTracker
         });
     }
 
-    /** What is remembered is compared with the node before a status of all pins, if that is cheap or long ago. */
+    /** Reconciles the rows with the IPFS node before a listing, if the pin set is small or the rows are stale. */
     protected final void refresh() {
         IpfsConnector node = ipfs.now();
         if (node != null) {

@@ -38,16 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings rows in line with the IPFS node and queues what was missed. Works through the pin set in steps and waits
- * between them until few operations are left, so that memory does not grow with the pin set. Any thread.
+ * Reconciles the rows with the IPFS node and queues the operations that were missed. It walks the pin set in batches
+ * and waits between them until few operations are left, so memory does not grow with the pin set. Thread-safe.
  */
 final class CatchUp {
     private static final int STEP = 1024;
-    /** Pin sets up to this size are compared before each status of all pins, as in the reference. */
+    /** Pin sets up to this size are reconciled before each status listing, as in the reference. */
     private static final long SMALL = 2_000;
 
     private static final Duration SMALL_WAIT = Duration.ofSeconds(2);
-    /** Larger ones are compared in the background, at most so often. */
+    /** Larger pin sets are reconciled in the background, at most once in this interval. */
     private static final Duration REFRESH = Duration.ofMinutes(1);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -69,16 +69,16 @@ final class CatchUp {
     private boolean caughtUp;
 
     /**
-     * What it works with.
+     * The collaborators of the catch-up.
      *
-     * @param name of the tracker in logs
-     * @param clock the time
-     * @param workers for what may block
-     * @param engine queues what is missing
+     * @param name the tracker's name in logs
+     * @param clock the wall clock
+     * @param workers run blocking work
+     * @param engine queues the missing operations
      * @param rows the tracker's rows
      * @param self this peer
-     * @param missing what becomes of pins that were there and are gone
-     * @param retry asks for another run with what is there then
+     * @param missing creates the row of a pin that the node has lost
+     * @param retry requests another run with the services that are available then
      */
     record Means(
             String name,
@@ -90,7 +90,6 @@ final class CatchUp {
             Reconciler.Missing missing,
             Runnable retry) {}
 
-    /** Nothing is missing yet. */
     CatchUp(Means means) {
         log = LoggerFactory.getLogger("org.pinion." + means.name);
         clock = means.clock;
@@ -102,12 +101,12 @@ final class CatchUp {
         retry = means.retry;
     }
 
-    /** Whether CIDs that were not dealt with yet will be queued. */
+    /** Whether CIDs that have not been processed yet will be queued. */
     boolean isPending() {
         return pending;
     }
 
-    /** Queues everything that is missing, now or right after the run that is under way. */
+    /** Queues all missing operations, now or after the current run. */
     synchronized void request(PinState pins, IpfsConnector ipfs) {
         if (running) {
             again = true;
@@ -129,8 +128,8 @@ final class CatchUp {
     }
 
     /**
-     * Queues what nobody told of, now or after the run that is under way; compares nothing and leaves failures alone.
-     * Before the first run ended it does nothing: that run looks at everything.
+     * Queues the changes of which the tracker was not notified, now or after the current run. It neither reconciles nor
+     * retries failures. It does nothing before the first run, which covers everything.
      */
     synchronized void look(PinState pins, IpfsConnector ipfs) {
         if (running) {
@@ -170,7 +169,7 @@ final class CatchUp {
             }
             more = tracked != null;
         } catch (ClusterException e) {
-            log.warn("catching up with the pin set stops for now: {}", e.getMessage());
+            log.warn("catching up with the pin set is interrupted: {}", e.getMessage());
         }
         Cid next = last;
         Runnable then = more ? () -> submit(() -> step(pins, ipfs, next, wanted)) : () -> ended(pins, ipfs);
@@ -206,7 +205,9 @@ final class CatchUp {
         }
     }
 
-    /** Before a status of all pins: compares at once when that is cheap, else in the background now and then. */
+    /**
+     * Prepares a status listing: reconciles a small pin set immediately, and a large one in the background if stale.
+     */
     void refresh(PinState pins, IpfsConnector ipfs) {
         boolean small = pins.size() <= SMALL;
         if (!small && !isStale()) {
@@ -217,7 +218,7 @@ final class CatchUp {
             try {
                 await(done, SMALL_WAIT);
             } catch (ClusterException e) {
-                log.debug("status is from what is remembered: {}", e.getMessage());
+                log.debug("reporting the recorded statuses without reconciling: {}", e.getMessage());
             }
         }
     }
@@ -226,7 +227,7 @@ final class CatchUp {
         return clock.instant().isAfter(reconciled.plus(REFRESH));
     }
 
-    /** Compares and waits for the end. */
+    /** Reconciles and waits for the result. */
     void reconcileNow(PinState pins, IpfsConnector ipfs, Duration atMost) {
         try {
             await(reconcile(pins, ipfs), atMost);
@@ -235,7 +236,7 @@ final class CatchUp {
         }
     }
 
-    /** Starts a comparison, or gives the one that runs. */
+    /** Starts a reconciliation, or returns the running one. */
     private synchronized CompletableFuture<Void> reconcile(PinState pins, IpfsConnector ipfs) {
         CompletableFuture<Void> current = reconciling;
         if (current != null && !current.isDone()) {
@@ -260,7 +261,7 @@ final class CatchUp {
         return done;
     }
 
-    /** Goes on when the rows of the last part are right: a pin set that the node does not know yet would fill the memory. */
+    /** Applies each batch of corrections before the next, because those of a whole pin set could exhaust memory. */
     private void compare(
             Reconciler reconciler, Reconciler.Marked marked, @Nullable Cid after, CompletableFuture<Void> done) {
         workers.call(AbstractTracker.BUSY, () -> reconciler.compare(marked, after))
@@ -278,7 +279,7 @@ final class CatchUp {
                 });
     }
 
-    /** What the node's answer for one CID means; null = the row is right. */
+    /** Returns the correction that the node's status of one CID implies, or null if the row is right. */
     Reconciler.@Nullable Correction corrected(Tracked tracked, IpfsPinStatus held) {
         return Reconciler.correct(tracked, held, self.duty(), missing, clock.millis());
     }

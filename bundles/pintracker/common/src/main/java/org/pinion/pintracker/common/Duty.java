@@ -21,11 +21,11 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 
 /**
- * Which pins are this peer's to hold: those that were given to it, and all or a share of those that every peer holds. Each
- * peer ranks these by a hash of its own, so that the shares of many peers cover all of them evenly. Any thread.
+ * Decides which pins this peer must hold: those allocated to it, and all or a share of those that are pinned
+ * everywhere. Each peer ranks the latter by its own hash, so the shares of many peers cover them evenly. Thread-safe.
  */
 final class Duty {
-    /** The highest rank, as unsigned. */
+    /** The highest possible rank, as an unsigned number. */
     static final long ALL = -1;
 
     private final PeerId self;
@@ -39,23 +39,23 @@ final class Duty {
         return self;
     }
 
-    /** Whether only others are to hold a pin. */
+    /** Whether a pin is assigned only to other peers. */
     boolean isElsewhere(Pin pin) {
         return pin.isRemote(self)
                 || highest != ALL && pin.isEverywhere() && Long.compareUnsigned(rank(pin.cid()), highest) > 0;
     }
 
-    /** Up to which rank pins are held that every peer holds; unsigned. */
+    /** The highest unsigned rank up to which this peer holds pins that are pinned everywhere. */
     long highest() {
         return highest;
     }
 
-    /** Holds more or fewer of them. */
+    /** Sets the highest rank, which grows or shrinks the share. */
     void highest(long rank) {
         highest = rank;
     }
 
-    /** Where a CID stands for this peer; unsigned. */
+    /** The unsigned rank of a CID for this peer. */
     long rank(Cid cid) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

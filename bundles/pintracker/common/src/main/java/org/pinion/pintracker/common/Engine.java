@@ -42,13 +42,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs operations on the IPFS node. All of it happens in one lane, which owns the queues and writes the rows; the public
- * methods may be called from any thread and return at once.
+ * Runs pin and unpin operations on the IPFS node. One lane owns the queues and writes the rows. Unless noted, the
+ * non-private methods are thread-safe and do not block.
  */
 final class Engine {
-    /** Tasks in the lane besides the ends of operations. */
+    /** The capacity of the lane beyond the completions of operations. */
     private static final int MAX_OTHERS = 4_096;
-    /** Below so many operations a catch-up goes on. */
+    /** The catch-up continues while there are fewer operations than this. */
     private static final int ROOM = 4_096;
 
     private final Logger log;
@@ -72,24 +72,24 @@ final class Engine {
     private final PinFigures figures = new PinFigures();
     private final QueueProblems problems;
     private final HeardWork heard;
-    /** Pins that the catch-up still has to bring, as far as is known. */
+    /** An estimate of the pins that did not fit into memory and that the catch-up still has to queue. */
     private final AtomicInteger left = new AtomicInteger();
 
     private @Nullable Runnable waitsForRoom;
 
     /**
-     * What the engine works with.
+     * The collaborators of the engine.
      *
-     * @param name of the tracker in threads and logs, for example {@code pintracker.map}
+     * @param name the tracker's name in threads and logs, for example {@code pintracker.map}
      * @param rows the tracker's rows
-     * @param duty which pins are this peer's
+     * @param duty decides which pins this peer must hold
      * @param state the pin set
      * @param ipfs the IPFS node
      * @param store the datastore
-     * @param replicas decides when a copy that is allocated elsewhere may go
-     * @param changesMissed called when changes of the pin set did not fit and have to be looked up
-     * @param workLeft called when operations did not fit and have to be brought again
-     * @param listener hears of every change of a status
+     * @param replicas decides when a copy that is allocated elsewhere may be released
+     * @param changesMissed called when changes of the pin set were dropped and must be looked up
+     * @param workLeft called when operations did not fit into memory and must be queued later
+     * @param listener notified of every status change
      */
     record Means(
             String name,
@@ -179,22 +179,22 @@ final class Engine {
         return retention;
     }
 
-    /** Who hears of operations. */
+    /** The registry of operation listeners. */
     HeardWork heard() {
         return heard;
     }
 
-    /** How many pins wait, in memory or not. */
+    /** The number of queued pins, including those that are not in memory. */
     int queuedPins() {
         return operations.queuedPins() + left.get();
     }
 
-    /** The catch-up has brought everything, or all is brought once more. */
+    /** Resets the count of deferred pins, because the catch-up has ended or everything is queued again. */
     void nothingLeft() {
         lane.execute(() -> left.set(0));
     }
 
-    /** What is counted of pins. */
+    /** The tracker's metrics. */
     List<Figure> figures() {
         return figures.now(
                 queuedPins(),
@@ -204,28 +204,28 @@ final class Engine {
                 retention.index().size());
     }
 
-    /** What is wrong with pins. */
+    /** The problems of failed pins and of a stuck queue. */
     List<Problem> problems() {
         return problems.look(queuedPins(), rows.count(TrackRow.Phase.PIN_ERROR), figures.done());
     }
 
-    /** Takes changed settings. */
+    /** Applies changed settings. */
     void settings(TrackerSettings changed) {
         settings = changed;
         wake();
     }
 
-    /** Something that was missing is there: waiting operations start. */
+    /** Starts waiting operations after a missing service has become available. */
     void wake() {
         lane.execute(this::dispatch);
     }
 
-    /** What failed for want of IPFS nodes is tried again soon. */
+    /** Retries failed operations soon, because new IPFS nodes are connected. */
     void hurry() {
         lane.execute(retries::hurry);
     }
 
-    /** Owns what changes here. */
+    /** The lane that owns the tracker's mutable state. */
     Lane lane() {
         return lane;
     }
@@ -248,17 +248,17 @@ final class Engine {
         intake.offer(pin, true);
     }
 
-    /** Completes when the changes that were told by now have their operations, or after a second. */
+    /** Completes when all changes reported so far have been processed, or after a second. */
     CompletableFuture<Void> takenUp() {
         return intake.takenUp();
     }
 
-    /** Nothing is begun from now on. */
+    /** Stops starting operations. */
     void ending() {
         closing = true;
     }
 
-    /** Cancels everything and ends. Changes that still wait are left to the successor, which looks them up. */
+    /** Cancels all operations and closes the lane. A successor looks up the changes that are still queued. */
     void close() {
         closing = true;
         try {
@@ -285,7 +285,7 @@ final class Engine {
         dispatch();
     }
 
-    /** Whether a CID never was here, as far as is remembered, and is not on its way here. */
+    /** Whether a CID has neither a row nor an operation. */
     private boolean isUnknown(Cid cid) {
         return operations.get(cid) == null && rows.get(cid) == null;
     }
@@ -317,7 +317,7 @@ final class Engine {
         return outcome;
     }
 
-    /** What is in the pin set and has no row is found by the catch-up. */
+    /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
     private void leave(Cid cid, @Nullable TrackRow row) {
         if (row == null) {
             results.tell(cid, TrackerStatus.PIN_QUEUED, 0);
@@ -346,20 +346,20 @@ final class Engine {
         }
     }
 
-    /** The pause after a failure is over. */
+    /** Retries a CID whose backoff has elapsed. */
     private void tryAgain(Cid cid) {
         try {
             retryNow(cid, false);
             dispatch();
         } catch (ClusterException e) {
-            log.debug("{} is tried again when the datastore is back: {}", cid, e.getMessage());
+            log.debug("{} will be retried when the datastore is available: {}", cid, e.getMessage());
         }
     }
 
     /**
-     * Queues what a CID still needs; completes with whether there was something. Fails when a queue is full.
+     * Queues the operation that a CID still needs; completes with whether there was one.
      *
-     * @param asked whether somebody wants this one now, so that it goes before what is tried again by itself
+     * @param asked whether a user requested it, which gives it precedence over automatic retries
      */
     CompletableFuture<Boolean> retry(Cid cid, boolean asked) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -375,7 +375,7 @@ final class Engine {
         return done;
     }
 
-    /** Queues what the CIDs still need as soon as few operations are left, then calls {@code then} in the lane. */
+    /** Queues the operations that the CIDs need once few operations are left, then calls {@code then} in the lane. */
     void retryAll(List<Cid> cids, Runnable then) {
         lane.execute(() -> {
             waitsForRoom = () -> {
@@ -384,7 +384,7 @@ final class Engine {
                         retryNow(cid, false);
                     }
                 } catch (ClusterException e) {
-                    log.warn("catching up with the pin set stops for now: {}", e.getMessage());
+                    log.warn("catching up with the pin set is interrupted: {}", e.getMessage());
                 }
                 dispatch();
                 then.run();
@@ -418,7 +418,7 @@ final class Engine {
         return outcome == Operations.Outcome.QUEUED || outcome == Operations.Outcome.LEFT;
     }
 
-    /** Puts rows right that did not change since they were compared; in the lane. */
+    /** Applies corrections to the rows that are unchanged since they were compared. Runs in the lane. */
     void correct(List<Reconciler.Correction> corrections) {
         lane.assertInside();
         results.correct(operations, corrections);
@@ -460,7 +460,7 @@ final class Engine {
         pinning.ended(operation);
         Cid cid = operation.cid();
         if (!operation.equals(operations.get(cid))) {
-            return; // an opposing operation took over
+            return; // an opposing operation replaced this one
         }
         if (failure != null) {
             figures.failed();
@@ -476,7 +476,7 @@ final class Engine {
         PinState pins = state.now();
         Pin now = pins == null ? null : pins.get(cid).orElse(null);
         if (now != null && now.maxDepth() != pin.maxDepth()) {
-            trackNow(now); // it was changed while the old form was being pinned
+            trackNow(now); // the depth changed while the pin was running
         }
     }
 }

@@ -19,8 +19,8 @@ import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;
 
 /**
- * Names what failed in the log: the first failures of a minute one by one, then how many more there were. A full disk or a
- * node that is away fails everything at once. In the tracker's lane.
+ * Rate-limits the log of failed operations: the first few in a minute are logged individually, the rest as a count. A
+ * full disk or an unreachable node fails all operations at once. Owned by the tracker's lane.
  */
 final class FailureLog {
     static final int ONE_BY_ONE = 10;
@@ -35,7 +35,7 @@ final class FailureLog {
         this.lane = lane;
     }
 
-    /** Something failed; {@code what} is for example {@code pinning}. */
+    /** Logs a failure; {@code what} is for example {@code pinning}. */
     void failed(String what, Cid cid, int attempts, String reason) {
         if (failures == 0) {
             lane.schedule(TOGETHER, this::sum);
@@ -51,7 +51,7 @@ final class FailureLog {
         failures = 0;
         if (more > 0) {
             log.warn(
-                    "{} more pins or unpins failed within {} s; the status of each tells why",
+                    "{} more pins or unpins failed within {} s; see their statuses for the reasons",
                     more,
                     TOGETHER.toSeconds());
         }

@@ -22,17 +22,13 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.observations.Span;
 
-/** Begins operations on the IPFS node, and lets listeners hear of their ends. Any thread. */
+/** Starts calls to the IPFS node, traces them, and notifies the operation listeners when they end. Thread-safe. */
 final class HeardWork {
     private final Executors executors;
     private final String part;
     private final List<OperationListener> listeners = new CopyOnWriteArrayList<>();
 
-    /**
-     * Nobody listens yet.
-     *
-     * @param part the tracker's name
-     */
+    /** Takes the name of the tracker, under which operations are reported. */
     HeardWork(Executors executors, String part) {
         this.executors = executors;
         this.part = part;
@@ -46,13 +42,13 @@ final class HeardWork {
         listeners.remove(gone);
     }
 
-    /** Begins one; what the connector throws is a failed future, too. */
+    /** Starts a call. An exception from the connector becomes a failed future. */
     CompletableFuture<Void> begin(Operation operation, Supplier<CompletableFuture<Void>> work) {
         if (listeners.isEmpty()) {
             return begin(work);
         }
         long began = executors.nanoTime();
-        // whatever wakes the tracker is no reason for this one
+        // the request that woke the tracker is not the parent of this operation
         Span before = Span.enter(null);
         try {
             Span span = Span.begin(listeners);

@@ -29,17 +29,18 @@ import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;
 
 /**
- * Changes of the pin set on their way into the tracker's lane, in order. One task of the lane takes up all that came by
- * its turn; while the {@link PinThrottle} is active, the lane is not woken for each. Of those that do not fit only "something changed" is remembered. Any thread offers.
+ * Passes changes of the pin set into the tracker's lane, in order. One task processes all queued changes; while the
+ * {@link PinThrottle} is active, it runs at intervals instead of for each change. On overflow the changes are dropped
+ * and a catch-up is requested. Any thread may offer changes.
  */
 final class Intake {
-    /** Changes that wait at most. */
+    /** The capacity of the queue. */
     static final int MAX = 16_384;
 
-    /** So many are worth a turn at once. */
+    /** This many queued changes are processed immediately, even while throttled. */
     private static final int ENOUGH = 1024;
 
-    /** For a lane that is busy with something else. */
+    /** How long {@link #takenUp} waits for a busy lane. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Logger log;
@@ -54,20 +55,20 @@ final class Intake {
     private Cancellable nextTurn = () -> {};
 
     /**
-     * A pin of the pin set came, changed or went.
+     * A pin that was added, changed or removed.
      *
      * @param pin the pin
-     * @param gone whether it left the pin set
+     * @param gone whether it was removed from the pin set
      */
     private record Change(Pin pin, boolean gone) {}
 
-    /** Takes up a change, inside the lane. */
+    /** Processes a change, in the lane. */
     @FunctionalInterface
     interface Taker {
         void take(Pin pin, boolean gone);
     }
 
-    /** {@code changesMissed} is called when changes did not fit, or could not be taken up, and have to be looked up. */
+    /** {@code changesMissed} is called when changes were dropped or failed, and must be looked up. */
     Intake(Logger log, Lane lane, Taker taker, Runnable changesMissed, BooleanSupplier throttled) {
         this.throttled = throttled;
         this.log = log;
@@ -76,7 +77,7 @@ final class Intake {
         this.changesMissed = changesMissed;
     }
 
-    /** Leaves a change to the lane; returns at once. */
+    /** Queues a change without blocking. */
     void offer(Pin pin, boolean gone) {
         int count = waiting.incrementAndGet();
         if (count > MAX) {
@@ -97,12 +98,12 @@ final class Intake {
         }
     }
 
-    /** Changes have to be looked up as soon as those that wait were taken up. */
+    /** Requests a catch-up once the queued changes have been processed. */
     void missed() {
         missed = true;
     }
 
-    /** Completes when what was offered by now is taken up; in the lane, unless it is already. */
+    /** Completes when all changes offered so far have been processed, or after a second. */
     CompletableFuture<Void> takenUp() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (waiting.get() == 0) {
@@ -115,7 +116,7 @@ final class Intake {
                 done.complete(null);
             });
         } catch (RejectedExecutionException fullOrClosed) {
-            done.complete(null); // who asks gets what is known
+            done.complete(null); // the caller proceeds with the current state
         }
         return done.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -125,7 +126,7 @@ final class Intake {
         if (throttled.getAsBoolean()) {
             nextTurn = lane.schedule(PinThrottle.INTERVAL, this::drain);
         } else {
-            planned.set(false); // what comes from now on may need another turn
+            planned.set(false); // later changes must schedule another run
         }
         takeAll();
     }
@@ -134,7 +135,7 @@ final class Intake {
         for (int left = waiting.get(); left > 0; left--) {
             Change change = changes.poll();
             if (change == null) {
-                return; // counted, not there yet: whoever adds it plans the next turn
+                return; // counted but not yet added; its producer schedules the next run
             }
             take(change);
         }
@@ -143,7 +144,7 @@ final class Intake {
     private void take(Change change) {
         try {
             taker.take(change.pin, change.gone);
-        } catch (RuntimeException e) { // the others have their turn all the same
+        } catch (RuntimeException e) { // one failure must not block the other changes
             missed = true;
             log.warn(
                     "a change of the pin set waits for the next catch-up: {}",

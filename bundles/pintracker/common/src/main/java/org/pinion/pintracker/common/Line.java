@@ -17,36 +17,36 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Operations that wait, in the order they came. Any of them can be taken out at once. Of the tracker's lane. */
+/** A FIFO queue of operations from which any element can be removed efficiently. Owned by the tracker's lane. */
 final class Line {
     private final TreeMap<Long, Operation> waiting = new TreeMap<>();
     private long newest;
     private long seen;
 
-    /** Puts one at the end; it must not wait anywhere. */
+    /** Appends an operation, which must not be in any queue. */
     void add(Operation operation) {
         operation.waitIn(this, ++newest);
         waiting.put(newest, operation);
     }
 
-    /** Takes the one with that number out. */
+    /** Removes the operation with the given sequence number. */
     void remove(long number) {
         waiting.remove(number);
     }
 
-    /** The one that has waited longest. */
+    /** The oldest operation, or null if the queue is empty. */
     @Nullable
     Operation first() {
         Map.Entry<Long, Operation> first = waiting.firstEntry();
         return first == null ? null : first.getValue();
     }
 
-    /** Whether {@link #unseen} has one. */
+    /** Whether {@link #unseen} would return an operation. */
     boolean hasUnseen() {
         return waiting.higherKey(seen) != null;
     }
 
-    /** The next one that this did not give yet. */
+    /** Returns the oldest operation that this method has not returned yet, or null. */
     @Nullable
     Operation unseen() {
         Map.Entry<Long, Operation> next = waiting.higherEntry(seen);

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 
-/** Something to do on the IPFS node, waiting or running. Changed by the tracker's lane only; read by any thread. */
+/** A queued or running pin or unpin on the IPFS node. Only the tracker's lane modifies it; any thread may read it. */
 final class Operation {
     private final Cid cid;
     private final Kind kind;
@@ -31,13 +31,13 @@ final class Operation {
     private @Nullable Line line;
     private long number;
 
-    /** What is to be done. */
+    /** The type of an operation. */
     enum Kind {
-        /** Pin it. */
+        /** Pins the CID. */
         PIN,
-        /** Unpin what left the pin set. */
+        /** Unpins a CID that was removed from the pin set. */
         UNPIN,
-        /** Unpin what other peers hold. */
+        /** Unpins a CID that is allocated to other peers. */
         REMOTE
     }
 
@@ -77,7 +77,7 @@ final class Operation {
         return cancelled;
     }
 
-    /** How often it began, also when it had to give way. */
+    /** How often the operation was started, including the starts that were preempted. */
     int turns() {
         return turns;
     }
@@ -89,20 +89,20 @@ final class Operation {
         sinceMillis = nowMillis;
     }
 
-    /** The same once more, for one that has to give way; the turn is no attempt. */
+    /** Returns a copy to requeue after preemption. The preempted start does not count as an attempt. */
     Operation again(long nowMillis) {
         Operation next = new Operation(cid, kind, priority, attempts - 1, nowMillis);
         next.turns = turns;
         return next;
     }
 
-    /** It waits from now on. */
+    /** Records the queue that contains this operation, and its position. */
     void waitIn(Line where, long place) {
         line = where;
         number = place;
     }
 
-    /** It does not wait any more. */
+    /** Removes this operation from its queue, if it is in one. */
     void leaveLine() {
         Line where = line;
         if (where != null) {
@@ -111,12 +111,12 @@ final class Operation {
         }
     }
 
-    /** Whether it waits there. */
+    /** Whether this operation is in the given queue. */
     boolean isIn(Line where) {
         return where.equals(line);
     }
 
-    /** What stops when this is cancelled. */
+    /** Sets the future that is cancelled with this operation. */
     void work(CompletableFuture<Void> future) {
         work = future;
     }

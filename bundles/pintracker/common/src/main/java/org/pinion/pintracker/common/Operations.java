@@ -24,17 +24,16 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /**
- * What waits and runs, at most one operation for each CID. Pins wait in five lines: first goes what the IPFS node has
- * already, then what nobody tried yet, then what is tried again; of the last two young pins before old ones. Changed by
- * the tracker's lane only; {@link #get}, {@link #cids}, {@link #size}, {@link #queuedPins} and
- * {@link #longestWait} are for any thread.
+ * The queued and running operations, at most one for each CID. Pins wait in five queues, in this order: content that
+ * the IPFS node already has; then priority pins, new before retried; then the other pins, new before retried.
  *
- * @see org.pinion.spi.pintracker.PinTracker
+ * <p>Only the tracker's lane modifies the table. {@link #get}, {@link #cids}, {@link #size}, {@link #queuedPins} and
+ * {@link #longestWait} are thread-safe.
  */
 final class Operations {
     /**
-     * Operations of one line that are in memory, some 350 bytes each, while a pin set may have millions. New pins have
-     * another line than old ones, so that they need not wait for these.
+     * The operations of one queue that are kept in memory, at about 350 bytes each; a pin set may have millions. Recent
+     * pins have their own queue, so a backlog of old ones does not delay them.
      */
     static final int MOST_WAITING = 25_000;
 
@@ -48,31 +47,33 @@ final class Operations {
     private final Line unpins = new Line();
     private final Supplier<TrackerSettings> settings;
     private volatile int queuedPins;
-    /** Since when the pin waits that waits longest, in milliseconds since 1970; {@link Long#MAX_VALUE} = none does. */
+    /**
+     * When the oldest queued pin was queued, in milliseconds since the epoch; {@link Long#MAX_VALUE} if there is none.
+     */
     private volatile long waitingSinceMillis = Long.MAX_VALUE;
 
-    /** What became of a request. */
+    /** The result of queueing an operation. */
     enum Outcome {
-        /** It waits its turn; an opposing operation was cancelled. */
+        /** The operation is queued, and an opposing one was cancelled. */
         QUEUED,
-        /** The same thing is already waiting or running. */
+        /** The same operation is already queued or running. */
         KNOWN,
-        /** So many wait that it is left to the {@link CatchUp}, which brings it when there is room. */
+        /** The operation does not fit into memory; the catch-up will queue it later. */
         LEFT,
-        /** Its queue is full. */
+        /** The queue has reached {@code max_pin_queue_size}. */
         FULL
     }
 
-    /** Nothing is to be done yet. */
+    /** Creates an empty table. The limits are read for each operation, so a changed setting applies immediately. */
     Operations(Supplier<TrackerSettings> settings) {
         this.settings = settings;
     }
 
     /**
-     * Asks for a pin.
+     * Queues a pin.
      *
-     * @param attempts that were made before
-     * @param asked whether somebody wants it now; what the tracker tries by itself comes behind such pins
+     * @param attempts the number of earlier attempts
+     * @param asked whether it is a new request, which takes precedence over automatic retries
      */
     Outcome pin(Pin pin, int attempts, boolean asked, Instant now) {
         boolean priority = isPriority(pin, attempts, settings.get(), now);
@@ -88,14 +89,14 @@ final class Operations {
         return outcome;
     }
 
-    /** Asks for an unpin. */
+    /** Queues an unpin. */
     Outcome unpin(Cid cid, Operation.Kind kind, int attempts, Instant now) {
         Outcome outcome = add(new Operation(cid, kind, false, attempts, now.toEpochMilli()), unpins);
         count();
         return outcome;
     }
 
-    /** Whether a pin goes before older and often tried ones. */
+    /** Whether a pin takes precedence over older and often retried ones. */
     static boolean isPriority(Pin pin, int attempts, TrackerSettings settings, Instant now) {
         Instant created = pin.timestamp();
         return created != null
@@ -108,7 +109,7 @@ final class Operations {
         if (before != null && before.kind() == operation.kind()) {
             return Outcome.KNOWN;
         }
-        // what has begun on the IPFS node leaves no trace but this operation
+        // an operation that has started on the IPFS node leaves no row, so its replacement must not be deferred
         boolean mustWait = before != null && before.isRunning();
         if (before != null) {
             end(before);
@@ -125,12 +126,12 @@ final class Operations {
         return Outcome.QUEUED;
     }
 
-    /** Whether a pin waits whose content the IPFS node has. */
+    /** Whether a pin is queued whose content the IPFS node already has. */
     boolean hasHere() {
         return here.size() > 0;
     }
 
-    /** The IPFS node has what a waiting pin is about: it goes first. */
+    /** Moves a queued pin to the front because the IPFS node already has its content. */
     void isHere(Operation pin) {
         if (pin.equals(byCid.get(pin.cid())) && !pin.isRunning()) {
             pin.leaveLine();
@@ -138,7 +139,7 @@ final class Operations {
         }
     }
 
-    /** A pin that nobody tried yet and that this did not give yet; null = there is none. */
+    /** Returns the next new pin that this method has not returned yet, or null. */
     @Nullable
     Operation unseenPin() {
         Operation first = young.unseen();
@@ -149,7 +150,7 @@ final class Operations {
         return young.hasUnseen() || old.hasUnseen();
     }
 
-    /** The pin whose turn it is of those that had fewer turns than that; null = none waits. */
+    /** Returns the next pin among the heads of the queues that was started fewer times than {@code turns}, or null. */
     @Nullable
     Operation firstPin(int turns) {
         for (Line line : pins) {
@@ -161,7 +162,7 @@ final class Operations {
         return null;
     }
 
-    /** The next unpin to run, started; null = none waits. */
+    /** Starts and returns the next unpin, or returns null if none is queued. */
     @Nullable
     Operation nextUnpin(Instant now) {
         Operation first = unpins.first();
@@ -171,14 +172,14 @@ final class Operations {
         return first;
     }
 
-    /** One that waited runs now. */
+    /** Marks a queued operation as running. */
     void start(Operation operation, Instant now) {
         operation.leaveLine();
         operation.start(now.toEpochMilli());
         count();
     }
 
-    /** A running pin gives way and waits again, behind those that nobody tried yet. */
+    /** Cancels a running pin and requeues it behind the new pins of its priority. */
     void giveWay(Operation pin, Instant now) {
         Operation next = pin.again(now.toEpochMilli());
         byCid.put(pin.cid(), next);
@@ -187,7 +188,7 @@ final class Operations {
         pin.cancel();
     }
 
-    /** Cancels the operation of a CID, if it has one; returns whether that had begun on the IPFS node. */
+    /** Cancels the operation of a CID, if it has one; returns whether it was running. */
     boolean cancel(Cid cid) {
         Operation operation = byCid.get(cid);
         if (operation == null) {
@@ -199,13 +200,13 @@ final class Operations {
         return operation.isRunning();
     }
 
-    /** Ends an operation; false if it was replaced meanwhile and its result means nothing. */
+    /** Removes an operation; returns false if it was replaced meanwhile and its result is obsolete. */
     boolean end(Operation operation) {
         operation.leaveLine();
         return byCid.remove(operation.cid(), operation);
     }
 
-    /** Only the lane writes. */
+    /** Publishes the queue statistics for other threads. */
     private void count() {
         int count = 0;
         long since = Long.MAX_VALUE;
@@ -218,7 +219,7 @@ final class Operations {
         waitingSinceMillis = since;
     }
 
-    /** What waits or runs for a CID. */
+    /** The queued or running operation of a CID, or null. */
     @Nullable
     Operation get(Cid cid) {
         return byCid.get(cid);
@@ -229,22 +230,22 @@ final class Operations {
         return byCid.keySet().stream().sorted().toList();
     }
 
-    /** How many pins wait. */
+    /** The number of queued pins. */
     int queuedPins() {
         return queuedPins;
     }
 
-    /** How long the pin has waited that waits longest, since it came or last had to give way; zero when none waits. */
+    /** How long the oldest pin has waited since it was queued or preempted; zero if none is queued. */
     Duration longestWait(Instant now) {
         return Duration.ofMillis(Math.max(now.toEpochMilli() - waitingSinceMillis, 0));
     }
 
-    /** How many operations of any kind wait or run. */
+    /** The number of queued and running operations of all kinds. */
     int size() {
         return byCid.size();
     }
 
-    /** Cancels everything. */
+    /** Cancels all operations. */
     void close() {
         byCid.values().forEach(Operation::cancel);
         byCid.clear();

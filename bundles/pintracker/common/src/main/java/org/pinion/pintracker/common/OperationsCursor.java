@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 
-/** The CIDs that have an operation or a row of a failed one, sorted. */
+/** Merges the CIDs that have an operation with those whose last operation failed, in sorted order. */
 final class OperationsCursor implements Cursor<Cid> {
     private final Cursor<Tracked> rows;
     private final Iterator<Cid> operations;
@@ -27,7 +27,7 @@ final class OperationsCursor implements Cursor<Cid> {
     private @Nullable Cid operation;
     private boolean started;
 
-    /** Takes over the rows of failed operations; both are sorted. */
+    /** Takes ownership of the cursor. Both inputs must be sorted. */
     OperationsCursor(Cursor<Tracked> rows, List<Cid> operations) {
         this.rows = rows;
         this.operations = operations.iterator();

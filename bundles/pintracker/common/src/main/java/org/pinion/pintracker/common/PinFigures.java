@@ -18,40 +18,40 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.pinion.spi.observations.Figure;
 
-/** What a tracker tells of its pins, under the reference's names. Any thread. */
+/** The tracker's metrics, under the reference's names. Thread-safe. */
 final class PinFigures {
     private final LongAdder begun = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final LongAdder arrived = new LongAdder();
 
-    /** A pin was given to the IPFS node; one that gave way counts again. */
+    /** Counts a pin request to the IPFS node. A preempted pin counts again when it restarts. */
     void begun() {
         begun.increment();
     }
 
-    /** The IPFS node could not pin it. */
+    /** Counts a failed pin request. */
     void failed() {
         failed.increment();
     }
 
-    /** The IPFS node holds one more. */
+    /** Counts a successful pin request. */
     void arrived() {
         arrived.increment();
     }
 
-    /** Pins that arrived or failed so far. */
+    /** The number of pin requests that have succeeded or failed. */
     long done() {
         return arrived.sum() + failed.sum();
     }
 
     List<Figure> now(long queued, Duration longestWait, long running, long inError, long retained) {
         return List.of(
-                Figure.gauge("ipfscluster_pins_pin_queued", "Pins that wait on this peer", queued),
+                Figure.gauge("ipfscluster_pins_pin_queued", "Pins queued on this peer", queued),
                 Figure.gauge(
                         "pinion_pins_longest_wait_seconds",
-                        "How long the pin has waited on this peer that waits longest",
+                        "Wait time of the oldest queued pin on this peer",
                         longestWait.toMillis() / 1000.0),
-                Figure.gauge("ipfscluster_pins_pinning", "Pins that this peer fetches", running),
+                Figure.gauge("ipfscluster_pins_pinning", "Pins in progress on this peer", running),
                 Figure.gauge("ipfscluster_pins_pin_error", "Pins that failed on this peer", inError),
                 Figure.gauge(
                         "pinion_pins_retained",

@@ -27,7 +27,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.state.PinState;
 
-/** Begins pins on the IPFS node when {@link Places} says so, and calls off those that give way. In the tracker's lane. */
+/** Starts and preempts pins on the IPFS node as {@link Places} decides. Owned by the tracker's lane. */
 final class Pinning {
     private final Means means;
     private final Operations operations;
@@ -38,19 +38,19 @@ final class Pinning {
     private volatile int running;
 
     /**
-     * What it works with.
+     * The collaborators of the scheduler.
      *
-     * @param lane the tracker's
-     * @param clock the time
-     * @param duty which pins are this peer's
-     * @param operations what waits
-     * @param results tells of statuses
-     * @param settings how many pins run at once
-     * @param ipfs the IPFS node, or null while it is away
-     * @param admits whether a pin may begin, by the longest wait of all; see {@link PinThrottle}
+     * @param lane the tracker's lane
+     * @param clock the wall clock
+     * @param duty decides which pins this peer must hold
+     * @param operations the queued operations
+     * @param listener notified of status changes
+     * @param concurrentPins the current value of {@code concurrent_pins}
+     * @param ipfs the IPFS node, or null while it is unavailable
+     * @param admits whether a pin may start, given the longest wait in the queue; see {@link PinThrottle}
      * @param begin runs a pin on the node
-     * @param unread called when the pin set went while a pin was to begin
-     * @param dispatch begins what may begin
+     * @param unread called when the pin set could not be read for a pin that was about to start
+     * @param dispatch starts all operations that may start
      */
     record Means(
             Lane lane,
@@ -65,7 +65,7 @@ final class Pinning {
             Runnable unread,
             Runnable dispatch) {}
 
-    /** Runs a pin and hears of its end. */
+    /** Runs a pin and handles its completion. */
     @FunctionalInterface
     interface Begin {
         void pin(IpfsConnector node, Operation operation, Pin pin);
@@ -77,7 +77,7 @@ final class Pinning {
         scout = new Scout(means.lane, means.clock, operations, means.ipfs, means.dispatch, this::isAdmitted);
     }
 
-    /** Begins what may begin now. */
+    /** Starts as many pins as the slots and the throttle allow. */
     void dispatch(IpfsConnector node, PinState pins) {
         Instant now = means.clock.instant();
         if (operations.hasHere()) {
@@ -112,7 +112,7 @@ final class Pinning {
         return means.admits.test(operations.longestWait(means.clock.instant()));
     }
 
-    /** Looks who waits for blocks, after that time at the latest. */
+    /** Schedules a check for stalled pins, at the latest after the delay. */
     private void plan(Duration delay) {
         if (planned.isZero() || delay.compareTo(planned) < 0) {
             nextLook.cancel();
@@ -135,12 +135,12 @@ final class Pinning {
         try {
             pin = pins.get(operation.cid()).orElse(null);
         } catch (ClusterException e) {
-            operations.end(operation); // looked up again when the state is back
+            operations.end(operation); // the catch-up queues it again when the pin set is available
             means.unread.run();
             return;
         }
         if (pin == null || means.duty.isElsewhere(pin)) {
-            operations.end(operation); // it left the pin set while it waited
+            operations.end(operation); // it was removed or reallocated while it was queued
             return;
         }
         places.begin(operation);
@@ -149,12 +149,12 @@ final class Pinning {
         means.begin.pin(node, operation, pin);
     }
 
-    /** How many pins run. Any thread. */
+    /** The number of running pins. Thread-safe. */
     int running() {
         return running;
     }
 
-    /** A pin ended, in whatever way. */
+    /** Frees the slot of a pin that has ended for any reason. */
     void ended(Operation operation) {
         places.end(operation);
         running = places.size();

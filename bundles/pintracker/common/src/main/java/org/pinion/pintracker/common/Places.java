@@ -21,17 +21,19 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
- * Whose turn it is to pin. Pins that go on have {@code concurrent_pins} places. Those that wait for blocks have a few more
- * beside them, and when these are taken they give way to others that had fewer turns, each turn being twice as long as the
- * one before. So content that nobody has delays other pins by a moment, and content that takes long to find is found.
- * Decides and does nothing: no clock, no I/O, no threads. Of the tracker's lane.
+ * Decides which pin starts next. Pins that make progress occupy {@code concurrent_pins} slots. Stalled pins, which wait
+ * for blocks, occupy a few extra slots. When those are full, a stalled pin is preempted by one that has had fewer
+ * turns, and each of its turns is twice as long as the last. Unavailable content therefore delays other pins only
+ * briefly, and content that is slow to find is still found.
+ *
+ * <p>Uses no clock, I/O or threads. Owned by the tracker's lane.
  */
 final class Places {
-    /** Pins that wait for blocks have so many places; bounds what the IPFS node looks for at once. */
+    /** The extra slots for stalled pins, which bound the concurrent provider searches of the IPFS node. */
     static final int WAITING = 20;
-    /** Whoever got no block for so long waits; longer than the IPFS nodes' steps of reporting. */
+    /** A pin is stalled after this long without a block. It exceeds the interval at which nodes report progress. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
-    /** As {@link #PATIENCE}, while a pin stands in line whose content is on the node. */
+    /** Replaces {@link #PATIENCE} while a pin is queued whose content the node already has. */
     static final Duration SHORT_PATIENCE = Duration.ofMillis(100);
 
     private static final Duration FIRST_TURN = Duration.ofSeconds(2);
@@ -41,10 +43,10 @@ final class Places {
     private final Set<Operation> waiting = new LinkedHashSet<>();
 
     /**
-     * What is to be done.
+     * A scheduling decision.
      *
-     * @param begins the pin that begins
-     * @param givesWay the running one that is called off for it; null = there is room
+     * @param begins the pin to start
+     * @param givesWay the running pin to preempt for it; null if a slot is free
      */
     record Turn(Operation begins, @Nullable Operation givesWay) {}
 
@@ -52,22 +54,22 @@ final class Places {
         running.add(pin);
     }
 
-    /** It ended or gave way; harmless if it did already. */
+    /** Frees the slot of a pin that ended or was preempted. Idempotent. */
     void end(Operation pin) {
         running.remove(pin);
         waiting.remove(pin);
     }
 
-    /** How many run. */
+    /** The number of running pins. */
     int size() {
         return running.size();
     }
 
     /**
-     * Finds out which pins wait for blocks.
+     * Determines which running pins are stalled.
      *
-     * @param waits how long the pin of a CID has waited for a block
-     * @param patience whoever waited so long counts as waiting
+     * @param waits returns how long the pin of a CID has waited for a block
+     * @param patience the wait after which a pin counts as stalled
      */
     void sort(Function<Cid, Duration> waits, Duration patience) {
         waiting.clear();
@@ -78,12 +80,12 @@ final class Places {
         }
     }
 
-    /** Whether a running pin waits for blocks. */
+    /** Whether a running pin is stalled. */
     boolean areSomeWaiting() {
         return !waiting.isEmpty();
     }
 
-    /** The next step; null = nothing can begin now. */
+    /** Returns the next decision, or null if no pin can start now. */
     @Nullable
     Turn next(Operations operations, int concurrentPins, long nowMillis) {
         if (running.size() - waiting.size() >= concurrentPins) {
@@ -98,7 +100,7 @@ final class Places {
         return first == null ? null : new Turn(first, last);
     }
 
-    /** The waiting pin that had the most turns, of those whose turn is over or of all. */
+    /** The stalled pin with the most turns, among all or only among those whose turn is over. */
     private @Nullable Operation lastTurn(boolean ofAll, long nowMillis) {
         Operation last = null;
         for (Operation pin : waiting) {

@@ -20,15 +20,15 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 
-/** What is wrong with the pins of this peer, from their numbers. Any thread. */
+/** Derives the problems of this peer's pin queue from its counters. Thread-safe. */
 final class QueueProblems {
-    /** Code of the problem that pins failed. */
+    /** The problem code for failed pins. */
     static final String FAILED = "pins-failed";
-    /** Code of the problem that pins wait and none gets done. */
+    /** The problem code for a queue that makes no progress. */
     static final String STUCK = "queue-stuck";
-    /** Most of what fails once works soon after. */
+    /** Most failed pins succeed at an early retry, so failures are reported only after this time. */
     static final Duration FAILED_PATIENCE = Duration.ofMinutes(1);
-    /** A pin may be large. */
+    /** A single large pin can take long, so a stuck queue is reported only after this time. */
     static final Duration STUCK_PATIENCE = Duration.ofMinutes(10);
 
     private final LastingProblem failed;
@@ -41,11 +41,11 @@ final class QueueProblems {
     }
 
     /**
-     * One look.
+     * Returns the current problems.
      *
-     * @param queued pins that wait
-     * @param inError pins that failed
-     * @param done pins that arrived or failed so far
+     * @param queued the number of queued pins
+     * @param inError the number of pins in error
+     * @param done the number of pin requests that have succeeded or failed so far
      */
     synchronized List<Problem> look(long queued, long inError, long done) {
         boolean moves = done != doneBefore;
@@ -54,14 +54,14 @@ final class QueueProblems {
                 inError == 0
                         ? null
                         : (inError == 1 ? "1 pin" : inError + " pins")
-                                + " could not be pinned here, and will be tried again; see \"ipfs-cluster-ctl status"
+                                + " could not be pinned on this peer and will be retried; see \"ipfs-cluster-ctl status"
                                 + " --local --filter pin_error\" for the reasons"));
         all.addAll(stuck.look(
                 queued == 0 || moves
                         ? null
-                        : (queued == 1 ? "1 pin waits" : queued + " pins wait")
-                                + " and none has been done for long; see \"ipfs-cluster-ctl status --local --filter"
-                                + " pinning\" for what is fetched, and whether anybody has it"));
+                        : (queued == 1 ? "1 pin is queued" : queued + " pins are queued")
+                                + " and none has completed for a long time; see \"ipfs-cluster-ctl status --local --filter"
+                                + " pinning\" for the pins in progress, and check that their content is available"));
         return all;
     }
 }

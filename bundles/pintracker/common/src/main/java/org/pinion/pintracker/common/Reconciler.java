@@ -28,12 +28,13 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.state.PinState;
 
 /**
- * Compares the rows with what the IPFS node really holds. The node's pins are streamed to marks in the datastore, then
- * pin set, rows and marks are read side by side, part by part: no set is ever in memory. One at a time, on a worker.
+ * Compares the rows with the actual pins of the IPFS node. The node's pins are streamed into marks in the datastore;
+ * then the pin set, the rows and the marks are merged in batches, so no set is ever in memory. One reconciliation runs
+ * at a time, on a worker.
  */
 final class Reconciler {
     private static final int BATCH = 512;
-    /** Rows that changed while the node was listed may be newer than the list. */
+    /** Rows that changed this shortly before the node was listed may be newer than the list. */
     private static final long SLACK_MILLIS = 1_000;
 
     private final PinState state;
@@ -43,32 +44,32 @@ final class Reconciler {
     private final Missing missing;
 
     /**
-     * A change that the comparison found.
+     * A change that the reconciliation found.
      *
      * @param cid the content
-     * @param expected the row that was compared; if it is another one by now, nothing is to be done
-     * @param row the new row; null = none
+     * @param expected the row that was compared; the correction is skipped if the row has changed since
+     * @param row the new row; null to delete it
      */
     record Correction(
             Cid cid, @Nullable TrackRow expected, @Nullable TrackRow row) {}
 
     /**
-     * What the node held.
+     * A snapshot of the node's pins.
      *
-     * @param marks in the datastore
-     * @param startMillis when it was asked
+     * @param marks the pins, in the datastore
+     * @param startMillis when the listing began, in milliseconds since the epoch
      */
     record Marked(TrackRows.Marks marks, long startMillis) {}
 
     /**
-     * A part of what is to be put right.
+     * A batch of corrections.
      *
-     * @param corrections in the order of their CIDs
-     * @param last where the next part begins; null = there is none
+     * @param corrections sorted by CID
+     * @param last the CID after which the next batch begins; null if this is the last
      */
     record Found(List<Correction> corrections, @Nullable Cid last) {}
 
-    /** What becomes of a pin that was there and is gone. */
+    /** Creates the row of a pin that the node has lost. */
     @FunctionalInterface
     interface Missing {
         TrackRow row(long nowMillis);
@@ -83,9 +84,9 @@ final class Reconciler {
     }
 
     /**
-     * Notes what the node holds, for {@link #compare}.
+     * Records the node's pins for {@link #compare}.
      *
-     * @param now when the comparison begins
+     * @param now the start of the reconciliation
      */
     Marked mark(Instant now) {
         TrackRows.Marks marks = rows.marks();
@@ -93,7 +94,7 @@ final class Reconciler {
         return new Marked(marks, now.toEpochMilli());
     }
 
-    /** Pins that neither the pin set nor the tracker knows belong to the node's user: they get no mark. */
+    /** Pins that neither the pin set nor the tracker knows belong to the node's user and are not marked. */
     private void mark(TrackRows.Marks marks) {
         try (Cursor<IpfsPin> pins = ipfs.pins(EnumSet.of(IpfsPinStatus.RECURSIVE, IpfsPinStatus.DIRECT))) {
             for (IpfsPin pin = pins.next(); pin != null; pin = pins.next()) {
@@ -105,10 +106,10 @@ final class Reconciler {
     }
 
     /**
-     * Looks for what is to be put right, until there are many. The last part forgets the marks; after a failure the next
-     * comparison does.
+     * Returns the next batch of corrections. The last batch deletes the marks; after a failure the next reconciliation
+     * does.
      *
-     * @param after where the last call ended; null = at the first CID
+     * @param after the end of the previous batch; null to start at the first CID
      */
     Found compare(Marked marked, @Nullable Cid after) {
         List<Correction> found = new ArrayList<>();
@@ -138,16 +139,16 @@ final class Reconciler {
     }
 
     /**
-     * What a comparison means for the row of a CID; null = it is right. Pure.
+     * Returns the correction for the row of a CID, or null if the row is right. Has no side effects.
      *
-     * @param held how the node holds it
+     * @param held the pin status on the node
      */
     static @Nullable Correction correct(
             Tracked tracked, IpfsPinStatus held, Duty duty, Missing missing, long nowMillis) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
         if (pin == null) {
-            // an unpin that failed, and happened all the same
+            // an unpin that reported a failure but took effect
             boolean gone = row != null && row.phase() == TrackRow.Phase.UNPIN_ERROR && !isHeld(held);
             return gone ? new Correction(tracked.cid(), row, null) : null;
         }
@@ -162,12 +163,12 @@ final class Reconciler {
             boolean right = row != null && row.phase() == TrackRow.Phase.PINNED;
             return right ? null : new Correction(tracked.cid(), row, TrackRow.pinned(nowMillis));
         }
-        // without a row it never was here, and is still to be queued
+        // a CID without a row was never pinned here and still has to be queued
         boolean lost = row != null && row.phase() == TrackRow.Phase.PINNED;
         return lost ? new Correction(tracked.cid(), row, missing.row(nowMillis)) : null;
     }
 
-    /** Changed or came since the node was asked: what the marks say of it may be older. */
+    /** Whether a CID was added or changed after the node was listed, so that its mark may be stale. */
     private static boolean isYoung(Tracked tracked, long startMillis) {
         TrackRow row = tracked.row();
         if (row != null) {

@@ -22,8 +22,8 @@ import org.pinion.spi.pintracker.StatusListener;
 import org.slf4j.Logger;
 
 /**
- * Writes down what became of CIDs, and tells. While the datastore is away nothing is remembered: what ended meanwhile is
- * found by the next comparison. Inside the tracker's lane.
+ * Records the results of operations and notifies the status listener. Results that cannot be written while the
+ * datastore is unavailable are recovered by the next reconciliation. Owned by the tracker's lane.
  */
 final class Results {
     private final Logger log;
@@ -39,19 +39,19 @@ final class Results {
         this.unwritten = unwritten;
     }
 
-    /** Remembers how an operation ended. */
+    /** Records the result of an operation. */
     void put(Cid cid, TrackRow row) {
         write(cid, () -> rows.put(cid, row));
         listener.statusChanged(cid, TrackRules.status(row.phase()), row.error(), row.attempts());
     }
 
-    /** Forgets what is not here any more. */
+    /** Deletes the row of a CID and reports its new status. */
     void forget(Cid cid, TrackerStatus status) {
         write(cid, () -> rows.delete(cid));
         tell(cid, status, 0);
     }
 
-    /** Puts rows right that did not change since they were compared. */
+    /** Applies corrections to the rows that are unchanged since they were compared. */
     void correct(Operations operations, List<Reconciler.Correction> corrections) {
         for (Reconciler.Correction correction : corrections) {
             Cid cid = correction.cid();
@@ -76,7 +76,7 @@ final class Results {
         }
     }
 
-    /** Tells of a status that leaves no row. */
+    /** Reports a status that has no row. */
     void tell(Cid cid, TrackerStatus status, int attempts) {
         listener.statusChanged(cid, status, "", attempts);
     }

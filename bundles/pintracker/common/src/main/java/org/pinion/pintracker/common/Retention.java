@@ -47,7 +47,7 @@ final class Retention {
 
     private final Means means;
     private final RetentionIndex index;
-    /** Checks in flight. Removing an entry discards its answer. */
+    /** Checks in flight. Removing an entry discards its response. */
     private final Map<Cid, CompletableFuture<?>> checks = new HashMap<>();
 
     private Duration backoff = FIRST_BACKOFF;
@@ -56,16 +56,16 @@ final class Retention {
     private boolean sweeping;
 
     /**
-     * What it works with.
+     * The collaborators of the retention.
      *
-     * @param log the tracker's
-     * @param lane the tracker's
+     * @param log the tracker's logger
+     * @param lane the tracker's lane
      * @param nanoTime a monotonic clock
      * @param self this peer
      * @param state the pin set
      * @param store holds the index
      * @param replicas asks the allocated peers
-     * @param changesTakenUp completes when the tracker has seen all changes of the pin set so far
+     * @param changesTakenUp completes when the tracker has processed all changes of the pin set so far
      * @param release unpins a copy
      */
     record Means(
@@ -89,7 +89,7 @@ final class Retention {
         return index;
     }
 
-    /** Continues with what a predecessor retained. */
+    /** Resumes the sweeps for the copies that a predecessor retained. */
     void load() {
         try {
             index.load();
@@ -116,8 +116,8 @@ final class Retention {
     }
 
     /**
-     * The pin changed. An answer in flight is void: if the pin came back here meanwhile, the peers that gave it may have
-     * released their copies on the word of this peer.
+     * Stops retaining a pin that changed, and discards a check in flight. If the pin was reallocated here meanwhile,
+     * the peers that confirmed it may have released their copies because this peer reported one.
      */
     void forget(Cid cid) {
         checks.remove(cid);

@@ -43,7 +43,7 @@ final class RetentionIndex {
         this.store = store;
     }
 
-    /** Counts the entries of a datastore that has just arrived. */
+    /** Counts the entries of a datastore that has just become available. */
     void load() {
         long found = 0;
         try (Cursor<Cid> all = list(null)) {
@@ -84,7 +84,7 @@ final class RetentionIndex {
         }
     }
 
-    /** The entries after a CID, in order; null = from the first. */
+    /** Lists the entries after a CID in order, or all if it is null. */
     Cursor<Cid> list(@Nullable Cid after) {
         byte[] from = after == null ? new byte[] {PREFIX} : Arrays.copyOf(key(after), after.size() + 2);
         return store.get()

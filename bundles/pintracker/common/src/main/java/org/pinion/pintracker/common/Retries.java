@@ -26,14 +26,13 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 
 /**
- * Tries what failed again, after a pause that doubles with each attempt. Remembers a bounded number; what does not fit
- * waits for the next recovery of all pins. A successor begins with everything that failed, so nothing of this is stored.
- * In the tracker's lane.
+ * Retries failed operations with exponential backoff. It tracks a bounded number; the rest wait for the next recovery
+ * of all pins. Nothing is stored, because a successor retries all failures when it starts. Owned by the tracker's lane.
  */
 final class Retries {
     static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
     static final Duration LONGEST_PAUSE = Duration.ofHours(1);
-    /** Connections that were just made have time to be used. */
+    /** The delay of an expedited retry, which lets new connections become usable. */
     static final Duration SOON = Duration.ofSeconds(1);
 
     static final int MOST = 10_000;
@@ -51,20 +50,20 @@ final class Retries {
 
     private record Due(Cid cid, long atNanos) {}
 
-    /** {@code retry} is called when the pause of a CID is over. */
+    /** {@code retry} is called when the backoff of a CID has elapsed. */
     Retries(Lane lane, LongSupplier nanoTime, Consumer<Cid> retry) {
         this.lane = lane;
         this.nanoTime = nanoTime;
         this.retry = retry;
     }
 
-    /** The pause after so many attempts. */
+    /** The backoff after the given number of attempts. */
     static Duration pause(int attempts) {
         Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(Math.max(attempts - 1, 0), DOUBLINGS));
         return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
     }
 
-    /** It failed, at that attempt. */
+    /** Schedules the retry of a CID that failed at the given attempt. */
     void failed(Cid cid, int attempts) {
         settled(cid);
         if (byCid.size() < MOST) {
@@ -79,7 +78,7 @@ final class Retries {
         byTime.add(due);
     }
 
-    /** There is new hope: everything is tried again soon. */
+    /** Moves all retries forward, because they may now succeed. */
     void hurry() {
         long soon = nanoTime.getAsLong() + SOON.toNanos();
         for (Due due : List.copyOf(byTime)) {
@@ -93,7 +92,7 @@ final class Retries {
         plan();
     }
 
-    /** There is nothing to try again. */
+    /** Cancels the retry of a CID. */
     void settled(Cid cid) {
         Due due = byCid.remove(cid);
         if (due != null) {
@@ -101,7 +100,7 @@ final class Retries {
         }
     }
 
-    /** At most one timer at a time; one that comes too early plans the next. */
+    /** Keeps at most one timer. A timer that fires early schedules the next. */
     private void plan() {
         if (!planned && !byTime.isEmpty()) {
             planned = true;

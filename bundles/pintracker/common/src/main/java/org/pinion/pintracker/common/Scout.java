@@ -26,14 +26,13 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.PinProgress;
 
 /**
- * Asks the IPFS node which of the pins that stand in line it has the content of, so that they need not wait for those that
- * nobody has. Only a few questions are under way at once, and where the answer is no, the next one waits for many times as long
- * as that took: a long line of such pins would else keep the node busy, and this peer, while others still arrive. In the
- * tracker's lane.
+ * Asks the IPFS node which queued pins it already has the root of, so that they need not wait behind unavailable
+ * content. Few probes run at once, and each miss is followed by a pause many times as long as the probe took. Otherwise
+ * a long queue would keep the node and this peer busy while new pins arrive. Owned by the tracker's lane.
  */
 final class Scout {
     private static final int MOST_QUESTIONS = 8;
-    /** All questions together take an eighth of one processor of the node at most. */
+    /** The pause after a miss, as a multiple of the probe's duration. It limits probes to an eighth of one CPU. */
     private static final int REST = 63;
 
     private static final Duration LONGEST_REST = Duration.ofSeconds(1);
@@ -46,7 +45,10 @@ final class Scout {
     private final BooleanSupplier admitted;
     private int asked;
 
-    /** {@code found} is called when a pin may go first now; {@code admitted} says whether a question may leave, see {@link PinThrottle}. */
+    /**
+     * {@code found} is called when a pin was moved to the front; {@code admitted} rate-limits the probes, see
+     * {@link PinThrottle}.
+     */
     Scout(
             Lane lane,
             InstantSource clock,
@@ -62,12 +64,12 @@ final class Scout {
         this.found = found;
     }
 
-    /** How long the node's pin of a CID has waited for a block; zero for a node that does not tell. */
+    /** How long the node's pin of a CID has waited for a block; zero if the node does not report progress. */
     static Duration waits(@Nullable IpfsConnector node, Cid cid) {
         return node instanceof PinProgress progress ? progress.waits(cid) : Duration.ZERO;
     }
 
-    /** Asks for those in line that it did not ask for yet. */
+    /** Probes the queued pins that have not been probed yet. */
     void look() {
         while (asked < MOST_QUESTIONS && ipfs.get() instanceof PinProgress node) {
             Operation next = operations.hasUnseenPin() && admitted.getAsBoolean() ? operations.unseenPin() : null;

@@ -26,7 +26,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 
-/** This peer's part of every answer: its id, name and IPFS node. Any thread. */
+/** This peer's id, name and IPFS identity, which every status contains. Thread-safe. */
 final class Self {
     private final PeerId id;
     private final Duty duty;
@@ -44,12 +44,12 @@ final class Self {
         return id;
     }
 
-    /** Which pins are this peer's. */
+    /** Decides which pins this peer must hold. */
     Duty duty() {
         return duty;
     }
 
-    /** Learns the IPFS node's identity in the background; the last known one stays while it cannot be asked. */
+    /** Refreshes the IPFS node's identity in the background. The last known one is kept if the request fails. */
     void ask(IpfsConnector ipfs) {
         if (asking.compareAndSet(false, true)) {
             ipfs.id().whenComplete((answer, failure) -> {
@@ -65,7 +65,7 @@ final class Self {
         return node != null;
     }
 
-    /** The answer for a CID; a status without a time gets {@code now}. */
+    /** Builds the status of a CID; a status without a timestamp gets {@code now}. */
     PinInfo info(Tracked tracked, TrackRules.Status status, Instant now) {
         IpfsId known = node;
         Instant since = status.timestamp();

@@ -42,8 +42,8 @@ import org.pinion.spi.part.Part;
 import org.slf4j.Logger;
 
 /**
- * Keeps what a follower holds within its share: takes pins of higher and higher rank while there is room, and gives back the
- * highest when there is too much. What each pin counts is in the datastore, by rank. Inside the tracker's lane.
+ * Keeps a follower's pins within its share. It raises the highest held rank while there is capacity, and lowers it when
+ * the share is exceeded. The weight of each pin, its size or 1, is stored by rank. Owned by the tracker's lane.
  */
 final class Share {
     private static final byte PREFIX = 's';
@@ -51,11 +51,11 @@ final class Share {
     private static final int RANK_AT = 1;
     private static final int CID_AT = RANK_AT + Long.BYTES;
 
-    /** Until what some pins count is known, so many are taken. */
+    /** The number of pins that are taken before any weights are known. */
     private static final long FIRST = 64;
 
     private static final int AT_ONCE = 64;
-    /** Room for less than a tenth is not worth looking for more pins; what is looked for leaves half of that. */
+    /** The share grows only while less than this fraction is used, and then aims at {@link #AIM}. */
     private static final double FULL = 0.9;
 
     private static final double AIM = 0.95;
@@ -68,21 +68,22 @@ final class Share {
     private @Nullable Datastore known;
     private long held;
     private boolean looksSoon;
-    /** Whether pins that were held before there was a share are still being weighed. */
+    /** Whether the pins that were held before the share was set are still being weighed. */
     private boolean weighing;
 
     /**
-     * What it works with.
+     * The collaborators of the limiter.
      *
-     * @param log the tracker's
-     * @param lane the tracker's
-     * @param duty is told what to hold
-     * @param rows what is held
-     * @param store keeps what pins count
-     * @param blocks of the IPFS node, for the size of pins
-     * @param pins how many the pin set has
-     * @param isIdle whether no pin waits for its turn
-     * @param changed called when other pins are to be held than before
+     * @param log the tracker's logger
+     * @param lane the tracker's lane
+     * @param duty receives the highest rank to hold
+     * @param pinned lists the CIDs that this peer has pinned after a CID, or all if it is null
+     * @param pinnedCount the number of those CIDs
+     * @param store stores the weights
+     * @param blocks the blocks of the IPFS node, for the size of pins
+     * @param pins the size of the pin set
+     * @param isIdle whether no pin is queued
+     * @param changed called when the set of pins to hold has changed
      */
     record Means(
             Logger log,
@@ -99,7 +100,7 @@ final class Share {
         this.means = means;
     }
 
-    /** Another share, or another datastore. */
+    /** Applies a changed share or a replaced datastore. */
     void use(FollowerShare wanted, @Nullable Datastore store) {
         if (store == null || wanted.equals(share) && store.equals(known)) {
             return;
@@ -131,7 +132,7 @@ final class Share {
         return (byte) (share.isAll() ? 0 : share.isInBytes() ? 'b' : 'p');
     }
 
-    /** Weighs what is held already, a part at a time. */
+    /** Weighs the existing pins in batches. */
     private void weighBehind(@Nullable Cid after) {
         FollowerShare asked = share;
         Cid last = null;
@@ -166,7 +167,7 @@ final class Share {
         return share.most() == 0 ? 0 : rank(FIRST / Math.max(1.0, means.pins.getAsLong()));
     }
 
-    /** The rank below which that part of all pins is. */
+    /** Returns the rank below which the given fraction of all pins lies. */
     private static long rank(double part) {
         if (part >= 1) {
             return Duty.ALL;
@@ -179,7 +180,7 @@ final class Share {
         return ((rank >>> 1) * 2.0 + (rank & 1)) / RANKS;
     }
 
-    /** The status of a pin changed. */
+    /** Updates the weight of a pin whose status changed. */
     void changed(Cid cid, TrackerStatus status) {
         if (share.isAll()) {
             return;
@@ -211,7 +212,7 @@ final class Share {
                 }));
     }
 
-    /** What a root says of the size of all below it, at least 1. */
+    /** Returns the DAG size that a root block declares, at least 1. */
     static long size(Cid cid, byte[] root) {
         long size = Math.max(1, root.length);
         if (cid.codec() == Cid.DAG_PB) {
@@ -226,7 +227,9 @@ final class Share {
         return size;
     }
 
-    /** Notes what a pin that is held counts; 0 = it is not held any more. Unwritten, it counts until the next start. */
+    /**
+     * Records the weight of a pin, or 0 if it is no longer held. If the write fails, it counts until the next start.
+     */
     private void count(Cid cid, long weight) {
         Datastore store = means.store.now();
         if (store == null) {
@@ -236,12 +239,12 @@ final class Share {
             held += change(store, cid, weight);
         } catch (ClusterException e) {
             held += weight;
-            means.log.debug("what {} counts in the share is forgotten at the next start: {}", cid, e.getMessage());
+            means.log.debug("the weight of {} in the share cannot be stored: {}", cid, e.getMessage());
         }
         lookSoon();
     }
 
-    /** Keeps what a pin counts. Returns by how much that is more than before. */
+    /** Stores the weight of a pin and returns the difference from its previous weight. */
     private long change(Datastore store, Cid cid, long weight) {
         byte[] key = key(means.duty.rank(cid), cid);
         byte[] old = store.get(Space.TRACKER, key);
@@ -279,7 +282,7 @@ final class Share {
                 lookSoon();
             }
         } catch (ClusterException e) {
-            means.log.debug("the share is looked at again with the next pin: {}", e.getMessage());
+            means.log.debug("the share will be checked again with the next pin: {}", e.getMessage());
         }
     }
 
@@ -305,7 +308,7 @@ final class Share {
         }
     }
 
-    /** The rank of the last pin that fits, when all of lower rank are held. */
+    /** Returns the highest rank up to which all pins fit into the share. */
     private long lastThatFits(Datastore store) {
         long sum = 0;
         long last = 0;

@@ -31,8 +31,8 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.state.PinState;
 
 /**
- * What this peer answers when it is asked for CIDs: pin set, rows and operations put together, and compared with the
- * IPFS node where that is wanted. Any thread; reads the datastore.
+ * Computes the statuses of CIDs from the pin set, the rows and the operations, and checks them with the IPFS node on
+ * request. Thread-safe; methods read the datastore.
  */
 final class Statuses {
     private final InstantSource clock;
@@ -44,15 +44,15 @@ final class Statuses {
     private final Supplier<@Nullable IpfsConnector> ipfs;
 
     /**
-     * What answers are made of.
+     * The sources of a status.
      *
-     * @param clock the time
+     * @param clock the wall clock
      * @param engine has the operations, and corrects rows
-     * @param catchUp knows whether more will be queued
+     * @param catchUp knows whether more operations will be queued
      * @param rows the tracker's rows
      * @param self this peer
-     * @param pins the pin set; fails with {@code UNAVAILABLE} while it is away
-     * @param ipfs the IPFS node, or null while it is away
+     * @param pins the pin set; throws {@code UNAVAILABLE} while it is unavailable
+     * @param ipfs the IPFS node, or null while it is unavailable
      */
     record Means(
             InstantSource clock,
@@ -73,19 +73,19 @@ final class Statuses {
         ipfs = means.ipfs;
     }
 
-    /** The status of one CID, from what is remembered. */
+    /** Returns the recorded status of one CID. */
     PinInfo known(Cid cid) {
         return info(tracked(cid, pins.get()));
     }
 
-    /** The statuses that pass. */
+    /** Lists the statuses that match a filter. */
     Cursor<PinInfo> all(StatusFilter filter) {
         PinState set = pins.get();
         IpfsConnector node = ipfs.get();
         if (node != null && !self.knowsNode()) {
             self.ask(node);
         }
-        // what the catch-up still has to bring waits without an operation
+        // pins that the catch-up has yet to queue are reported as queued, although they have no operation
         boolean operationsOnly = filter.excludes(
                         TrackerStatus.PINNED,
                         TrackerStatus.UNEXPECTEDLY_UNPINNED,
@@ -98,7 +98,7 @@ final class Statuses {
         return all.map(this::info).filter(info -> filter.matches(info.status().status()));
     }
 
-    /** The CIDs for which something remains to be done. */
+    /** Lists the CIDs that still need an operation. */
     Cursor<Cid> open() {
         return new TrackedCursor(pins.get().list(null), rows.list(null))
                 .filter(tracked -> TrackRules.todo(tracked, self.duty()) != TrackRules.Todo.NOTHING)
@@ -120,7 +120,7 @@ final class Statuses {
         return self.info(current, status, clock.instant());
     }
 
-    /** The status of one CID, after its row was compared with the IPFS node and put right. */
+    /** Returns the status of one CID after checking its row with the IPFS node and correcting it. */
     CompletionStage<PinInfo> check(Cid cid, boolean errorsToo) {
         Operation operation = engine.operations().get(cid);
         Tracked tracked = tracked(cid, pins.get());

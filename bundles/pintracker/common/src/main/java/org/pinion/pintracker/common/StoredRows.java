@@ -30,12 +30,12 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 
 /**
- * The tracker's rows in the datastore, and the marks of a reconciliation. Written without waiting for the disk: what a
- * crash loses is found again from the pin set and the IPFS node. Rows are written by the tracker's lane only, marks by
- * the one reconciliation that runs; any thread reads.
+ * Stores the tracker's rows, and the marks of a reconciliation, in the datastore. Writes are not synced, because lost
+ * rows are rebuilt from the pin set and the IPFS node. Only the tracker's lane writes rows, and only the running
+ * reconciliation writes marks; any thread reads.
  *
  * <pre>
- * r &lt;CID bytes&gt; = row        m &lt;CID bytes&gt; = one byte, how the IPFS node holds it
+ * r &lt;CID bytes&gt; = row        m &lt;CID bytes&gt; = one byte, the pin status on the IPFS node
  * </pre>
  */
 public final class StoredRows implements TrackRows {
@@ -46,12 +46,12 @@ public final class StoredRows implements TrackRows {
 
     private final Part<Datastore> store;
     private final AtomicLongArray counts = new AtomicLongArray(TrackRow.Phase.values().length);
-    /** Whether {@link #counts} are those of the datastore. */
+    /** Whether {@link #counts} match the datastore. */
     private volatile boolean counted;
-    /** Rows that a full disk did not take: a status must tell that it is full. */
+    /** Rows that a full disk refused. They stay in memory so that the status can report the full disk. */
     private final Map<Cid, TrackRow> unwritten = new ConcurrentHashMap<>();
 
-    /** Asks for the datastore with each call. */
+    /** Looks up the current datastore for each call. */
     public StoredRows(Part<Datastore> store) {
         this.store = store;
     }
@@ -112,7 +112,7 @@ public final class StoredRows implements TrackRows {
         return scan(ROW, after).map(row -> new Tracked(cid(row.key()), null, TrackRow.decode(row.value())));
     }
 
-    /** Mostly there are none; then nothing is read. */
+    /** Skips the scan if there are no failures, which is the usual case. */
     @Override
     public Cursor<Tracked> failed() {
         if (counted && count(TrackRow.Phase.PIN_ERROR) + count(TrackRow.Phase.UNPIN_ERROR) == 0) {
@@ -128,7 +128,7 @@ public final class StoredRows implements TrackRows {
         return counts.get(phase.ordinal());
     }
 
-    /** Counts the rows, all at once: it takes a second for a million. */
+    /** Counts all rows in one call, which takes about a second per million. */
     @Override
     public @Nullable Cid load(@Nullable Cid after) {
         counted = false;
@@ -192,7 +192,7 @@ public final class StoredRows implements TrackRows {
         @Override
         public void close() {
             if (isThere()) {
-                clearMarks(); // else the next comparison does
+                clearMarks(); // otherwise the next reconciliation clears them
             }
         }
     }
@@ -201,7 +201,7 @@ public final class StoredRows implements TrackRows {
         byte[] from = {prefix};
         if (after != null) {
             byte[] last = key(prefix, after);
-            from = java.util.Arrays.copyOf(last, last.length + 1); // the first key behind it
+            from = java.util.Arrays.copyOf(last, last.length + 1); // the first key after it
         }
         return store.get().scan(Space.TRACKER, from, new byte[] {(byte) (prefix + 1)});
     }

@@ -17,33 +17,33 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the tracker remembers of a CID between operations. A CID of the pin set without a row was not dealt with yet; a
- * row without a CID in the pin set still has to be unpinned.
+ * The tracker's record of a CID between operations. A CID in the pin set without a row has not been processed yet; a
+ * row whose CID is not in the pin set still has to be unpinned.
  *
  * <pre>
  * | version 1 | phase | flags: 1 = priority | 4 bytes attempts | 8 bytes since, ms since 1970 | error, UTF-8 |
  * </pre>
  *
- * @param phase how the last operation ended
- * @param attempts how often it was tried
- * @param priority whether it went before older pins
- * @param sinceMillis when it ended, milliseconds since 1970
- * @param error why it failed, else empty
+ * @param phase the result of the last operation
+ * @param attempts the number of attempts
+ * @param priority whether it was a priority pin
+ * @param sinceMillis when the operation ended, in milliseconds since the epoch
+ * @param error the reason of a failure; otherwise empty
  */
 public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMillis, String error) {
     private static final byte VERSION = 1;
     private static final int HEAD_BYTES = 15;
     private static final int MAX_ERROR_CHARS = 1024;
 
-    /** How the last operation ended. The numbers are stored: never change them. */
+    /** The result of the last operation. The numbers are stored and must never change. */
     public enum Phase {
-        /** The IPFS node holds it. */
+        /** The IPFS node has the pin. */
         PINNED(1),
-        /** The IPFS node held it, or should, but does not. */
+        /** The IPFS node had the pin, or should have it, but does not. */
         LOST(2),
-        /** It could not be pinned. */
+        /** Pinning failed. */
         PIN_ERROR(3),
-        /** It could not be unpinned. */
+        /** Unpinning failed. */
         UNPIN_ERROR(4);
 
         private final int number;
@@ -52,7 +52,7 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
             this.number = number;
         }
 
-        /** Whether the operation is to be tried again. */
+        /** Whether the operation failed. */
         public boolean isFailure() {
             return this == PIN_ERROR || this == UNPIN_ERROR;
         }
@@ -67,22 +67,22 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
         }
     }
 
-    /** Cuts long errors. */
+    /** Truncates long errors. */
     public TrackRow {
         error = error.length() > MAX_ERROR_CHARS ? error.substring(0, MAX_ERROR_CHARS) : error;
     }
 
-    /** The row of what the IPFS node holds. */
+    /** Returns the row of a pin that the IPFS node has. */
     public static TrackRow pinned(long sinceMillis) {
         return new TrackRow(Phase.PINNED, 0, false, sinceMillis, "");
     }
 
-    /** The row of what the IPFS node lost. */
+    /** Returns the row of a pin that the IPFS node has lost. */
     public static TrackRow lost(long sinceMillis) {
         return new TrackRow(Phase.LOST, 0, false, sinceMillis, "");
     }
 
-    /** The stored form. */
+    /** Encodes the row for storage. */
     public byte[] encode() {
         byte[] text = error.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(HEAD_BYTES + text.length)
@@ -95,16 +95,16 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
                 .array();
     }
 
-    /** Whether the stored form is that of a failed operation, without reading the rest. */
+    /** Whether an encoded row records a failure, without decoding it. */
     static boolean isFailure(byte[] bytes) {
         return bytes.length >= HEAD_BYTES
                 && (bytes[1] == Phase.PIN_ERROR.number || bytes[1] == Phase.UNPIN_ERROR.number);
     }
 
     /**
-     * Reads a row.
+     * Decodes a row.
      *
-     * @throws IllegalArgumentException if the bytes are none
+     * @throws IllegalArgumentException if the bytes are not a valid row
      */
     public static TrackRow decode(byte[] bytes) {
         if (bytes.length < HEAD_BYTES || bytes[0] != VERSION) {

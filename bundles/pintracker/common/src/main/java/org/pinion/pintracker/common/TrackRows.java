@@ -18,22 +18,22 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * What a tracker remembers of each CID. Changed inside the tracker's lane only, read by any thread. Everything that is
- * remembered is in the datastore too, in one form for all trackers, so that any of them goes on where another stopped.
- * Calls that need the datastore wait for one that is away, as {@link org.pinion.spi.part.Part#get} does.
+ * Stores a tracker's row for each CID. Only the tracker's lane modifies it; any thread reads it. All trackers persist
+ * their rows in the same format, so one can continue where another stopped. Calls that need the datastore wait while it
+ * is unavailable, as {@link org.pinion.spi.part.Part#get} does.
  */
 public interface TrackRows {
     /** Whether rows can be written now. */
     boolean isThere();
 
-    /** Whether they can be read now. */
+    /** Whether rows can be read now. */
     boolean isReadable();
 
     /**
-     * Reads a part of what is in the datastore, right after it came. Inside the lane, so that nothing changes meanwhile.
+     * Loads a batch of rows after the datastore has become available. Runs in the lane, so no row changes meanwhile.
      *
-     * @param after the last CID of the part before; null = from the start
-     * @return the last CID of this part; null = nothing is left
+     * @param after the last CID of the previous batch; null to start at the first
+     * @return the last CID of this batch; null if no rows are left
      */
     @Nullable
     Cid load(@Nullable Cid after);
@@ -50,43 +50,43 @@ public interface TrackRows {
     @Nullable
     TrackRow get(Cid cid);
 
-    /** Remembers. Inside the lane. */
+    /** Stores the row of a CID. Runs in the lane. */
     void put(Cid cid, TrackRow row);
 
-    /** Forgets. Inside the lane. */
+    /** Deletes the row of a CID. Runs in the lane. */
     void delete(Cid cid);
 
-    /** All rows behind a CID in order, without pins; null = from the start. */
+    /** Lists the rows after a CID in order, or all if it is null. The entries have no pins. */
     Cursor<Tracked> list(@Nullable Cid after);
 
-    /** How many CIDs have a row in that phase; kept, not counted. */
+    /** The number of rows in a phase, from a counter rather than a scan. */
     long count(TrackRow.Phase phase);
 
-    /** Begins the notes of a comparison, without those of an earlier one. */
+    /** Starts the marks of a new reconciliation and discards earlier ones. */
     Marks marks();
 
-    /** How the IPFS node holds CIDs, noted in any order and read by CID. For one comparison at a time. */
+    /** The pins of the IPFS node, added in any order and read in CID order. For one reconciliation at a time. */
     interface Marks extends AutoCloseable {
-        /** Notes one. */
+        /** Adds the pin status of a CID. */
         void add(Cid cid, int ipfsStatus);
 
         /**
-         * All of them in the order of their CIDs; nothing is noted afterwards.
+         * Lists the marks in CID order. No mark may be added afterwards.
          *
-         * @param after only those behind it; null = from the first
+         * @param after the CID after which to start; null to start at the first
          */
         Cursor<Mark> list(@Nullable Cid after);
 
-        /** Forgets them. */
+        /** Deletes the marks. */
         @Override
         void close();
     }
 
     /**
-     * How the IPFS node holds a CID.
+     * The pin status of a CID on the IPFS node.
      *
      * @param cid the content
-     * @param ipfsStatus number of the {@code IpfsPinStatus}
+     * @param ipfsStatus the number of the {@code IpfsPinStatus}
      */
     record Mark(Cid cid, int ipfsStatus) {}
 }

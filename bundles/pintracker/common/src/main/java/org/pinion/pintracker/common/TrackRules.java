@@ -19,15 +19,15 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
 
-/** What a CID's status is, and what is to be done for it. Pure. */
+/** Pure functions that derive the status of a CID and the operation that it needs. */
 final class TrackRules {
     static final String LOST_TEXT = "the item should be pinned but it is not";
 
     private TrackRules() {}
 
-    /** What the IPFS node has to be asked for. */
+    /** The operation that a CID needs. */
     enum Todo {
-        /** Nothing. */
+        /** No operation. */
         NOTHING,
         /** Pin it. */
         PIN,
@@ -37,7 +37,7 @@ final class TrackRules {
         UNPIN_REMOTE
     }
 
-    /** What remains to be done for a CID that has no operation. */
+    /** Returns the operation that a CID needs, given that none is queued or running. */
     static Todo todo(Tracked tracked, Duty duty) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
@@ -54,9 +54,9 @@ final class TrackRules {
     }
 
     /**
-     * The status of a CID.
+     * Returns the status of a CID.
      *
-     * @param catchingUp whether a CID that was not dealt with yet will soon be
+     * @param catchingUp whether unprocessed CIDs are about to be queued
      */
     static Status status(Tracked tracked, @Nullable Operation operation, Duty duty, boolean catchingUp) {
         Pin pin = tracked.pin();
@@ -99,7 +99,7 @@ final class TrackRules {
         return new Status(status, Instant.ofEpochMilli(row.sinceMillis()), row.error(), row.attempts(), row.priority());
     }
 
-    /** What a row says of a CID of the pin set that has no operation. */
+    /** Returns the status that a row implies for a CID of the pin set without an operation. */
     static TrackerStatus status(TrackRow.Phase phase) {
         return switch (phase) {
             case PINNED -> TrackerStatus.PINNED;
@@ -118,13 +118,13 @@ final class TrackRules {
     }
 
     /**
-     * A status without the peer's own data.
+     * A status without the peer's identity.
      *
      * @param status the status
-     * @param timestamp when it was reached; null = not known
-     * @param error the reason of an error status, else empty
-     * @param attempts how often it was tried
-     * @param priority whether it goes before older pins
+     * @param timestamp when it was reached; null if unknown
+     * @param error the reason of an error status; otherwise empty
+     * @param attempts the number of attempts
+     * @param priority whether it is a priority pin
      */
     record Status(TrackerStatus status, @Nullable Instant timestamp, String error, int attempts, boolean priority) {}
 }

@@ -18,10 +18,10 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /**
- * A CID as the pin set and the tracker's rows have it; at least one of them does.
+ * A CID with its pin and its row, of which at least one exists.
  *
  * @param cid the content
- * @param pin its entry in the pin set; null = not in it
- * @param row what the tracker remembers; null = nothing
+ * @param pin its entry in the pin set; null if there is none
+ * @param row the tracker's row; null if there is none
  */
 public record Tracked(Cid cid, @Nullable Pin pin, @Nullable TrackRow row) {}

@@ -18,7 +18,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 
-/** The pin set and the tracker's rows side by side, by CID. */
+/** Joins the pin set with the tracker's rows by CID. */
 final class TrackedCursor implements Cursor<Tracked> {
     private final Cursor<Pin> pins;
     private final Cursor<Tracked> rows;
@@ -26,7 +26,7 @@ final class TrackedCursor implements Cursor<Tracked> {
     private @Nullable Tracked row;
     private boolean started;
 
-    /** Takes over both cursors, which must be sorted by CID. */
+    /** Takes ownership of both cursors, which must be sorted by CID. */
     TrackedCursor(Cursor<Pin> pins, Cursor<Tracked> rows) {
         this.pins = pins;
         this.rows = rows;

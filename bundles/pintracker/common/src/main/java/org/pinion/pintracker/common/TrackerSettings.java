@@ -21,13 +21,13 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.SectionValues;
 
 /**
- * The section of a tracker.
+ * The settings of a tracker.
  *
- * @param maxPinQueueSize operations that wait in each of the three queues at most
- * @param concurrentPins pins that run at once
- * @param priorityPinMaxAge pins older than this go behind younger ones
- * @param priorityPinMaxRetries pins that were tried more often go behind the others
- * @param pinThrottleRate pins that start per second during a burst of changes to the pin set; 0 = no limit
+ * @param maxPinQueueSize the maximum number of operations in each queue
+ * @param concurrentPins the number of pins that run concurrently
+ * @param priorityPinMaxAge pins older than this lose their priority
+ * @param priorityPinMaxRetries pins with more attempts than this lose their priority
+ * @param pinThrottleRate pins that start per second during a burst of changes to the pin set; 0 means no limit
  */
 public record TrackerSettings(
         int maxPinQueueSize,
@@ -35,12 +35,12 @@ public record TrackerSettings(
         Duration priorityPinMaxAge,
         int priorityPinMaxRetries,
         int pinThrottleRate) {
-    /** What a section may ask for; bounds what waits in the tracker's lane. */
+    /** The maximum of {@code concurrent_pins}, which bounds the queue of the tracker's lane. */
     public static final int MOST_CONCURRENT_PINS = 10_000;
-    /** What counts where a section says nothing. */
+    /** The defaults for keys that a section omits. */
     public static final TrackerSettings DEFAULT = new TrackerSettings(1_000_000, 10, Duration.ofHours(24), 5);
 
-    /** Refuses what no tracker can work with. */
+    /** Validates the ranges, and throws {@link IllegalArgumentException} for a value outside its range. */
     public TrackerSettings {
         if (maxPinQueueSize < 1
                 || concurrentPins < 1
@@ -68,7 +68,7 @@ public record TrackerSettings(
     }
 
     /**
-     * Reads a component's properties; what is missing or 0 has its default.
+     * Reads a component's properties. A key that is missing or 0 has its default.
      *
      * @param section the section's name in messages, for example {@code maptracker}
      */

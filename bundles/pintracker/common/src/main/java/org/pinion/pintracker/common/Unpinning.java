@@ -40,18 +40,18 @@ final class Unpinning {
     private int running;
 
     /**
-     * What it works with.
+     * The collaborators of the unpinner.
      *
-     * @param clock the time
-     * @param operations what waits
+     * @param clock the wall clock
+     * @param operations the queued operations
      * @param results records and reports statuses
      * @param rows the tracker's rows
      * @param store has the holds of pins that left the pin set
      * @param retention keeps copies that are allocated elsewhere
      * @param failures logs failed unpins
-     * @param failed records a failure and plans the retry
+     * @param failed records a failure and schedules the retry
      * @param queueFull the error of an unpin that does not fit into the queue
-     * @param workLeft called when an unpin did not fit into memory and has to be brought again
+     * @param workLeft called when an unpin did not fit into memory and must be queued later
      * @param runner runs an operation
      */
     record Means(
@@ -81,7 +81,7 @@ final class Unpinning {
         rows = means.rows;
     }
 
-    /** A CID is not in the pin set. Returns whether an unpin was queued. */
+    /** Handles a CID that is not in the pin set. Returns whether an unpin was queued. */
     boolean removed(Cid cid, @Nullable TrackRow row) {
         Datastore store = means.store.now();
         // Without a datastore the next catch-up decides.
@@ -93,7 +93,7 @@ final class Unpinning {
         return hold == UnpinHolds.Hold.NONE && queue(cid, Operation.Kind.UNPIN, row);
     }
 
-    /** A pin is for other peers. Returns whether an unpin was queued at once. */
+    /** Handles a pin that is assigned to other peers. Returns whether an unpin was queued immediately. */
     boolean allocatedElsewhere(Pin pin) {
         Cid cid = pin.cid();
         if (pin.isEverywhere()) {
@@ -113,7 +113,7 @@ final class Unpinning {
         return false;
     }
 
-    /** The operation of a CID is about to be cancelled. A running unpin may still take effect, so the copy no longer counts. */
+    /** Prepares for cancelling a CID's operation. A running unpin may still take effect, so the copy counts as lost. */
     void interrupting(Cid cid) {
         Operation operation = operations.get(cid);
         if (operation != null && operation.kind() != Operation.Kind.PIN && operation.isRunning()) {
@@ -121,7 +121,7 @@ final class Unpinning {
         }
     }
 
-    /** A retained copy is replicated. */
+    /** Unpins a retained copy that is now replicated. */
     void released(Cid cid) {
         queue(cid, Operation.Kind.REMOTE, rows.get(cid));
     }
@@ -134,7 +134,7 @@ final class Unpinning {
         } else if (outcome == Operations.Outcome.QUEUED && kind == Operation.Kind.UNPIN) {
             results.tell(cid, TrackerStatus.UNPIN_QUEUED, attempts);
         } else if (outcome == Operations.Outcome.LEFT && rows.get(cid) != null) {
-            means.workLeft.run(); // found by its row
+            means.workLeft.run(); // the catch-up finds it by its row
         }
         return outcome == Operations.Outcome.QUEUED || outcome == Operations.Outcome.LEFT;
     }

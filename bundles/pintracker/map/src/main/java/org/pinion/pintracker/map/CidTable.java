@@ -23,16 +23,16 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * CIDs in the order of their bytes, each with a phase and a time, as arrays of primitives: a CID costs its bytes, 13
- * more, and about 2 for its share of a leaf and of the index, where objects would cost some 200. One thread changes
- * it, any number read meanwhile: leaves are never changed but replaced.
+ * A sorted map from CIDs to a phase and a time, in primitive arrays. An entry costs the CID's bytes, 13 more, and about
+ * 2 for its share of the leaf and the index, where objects would cost about 200. One thread writes while any number
+ * read, because leaves are copied on write.
  *
  * <pre>
- * index: first key -> leaf of up to 128 CIDs | keys, one behind the other | ends of the keys | phases | times |
+ * index: first key -> leaf of up to 128 CIDs | keys, concatenated | ends of the keys | phases | times |
  * </pre>
  */
 final class CidTable {
-    /** Each change copies a leaf, some 6 KB. */
+    /** Each change copies a leaf of about 6 KB. */
     static final int MOST_OF_A_LEAF = 128;
 
     private static final int PHASES = 8;
@@ -46,11 +46,11 @@ final class CidTable {
     }
 
     /**
-     * One CID.
+     * One entry.
      *
-     * @param key its bytes
+     * @param key the bytes of the CID
      * @param phase from 0 to 7
-     * @param sinceMillis since when, milliseconds since 1970
+     * @param sinceMillis when the phase began, in milliseconds since the epoch
      */
     @SuppressWarnings("ArrayRecordComponent") // read once and never compared
     record Entry(byte[] key, byte phase, long sinceMillis) {
@@ -67,7 +67,7 @@ final class CidTable {
         return at < 0 ? null : new Entry(key, leaf.phases[at], leaf.times[at]);
     }
 
-    /** CIDs in a phase. */
+    /** The number of CIDs in a phase. */
     long count(byte phase) {
         return counts.get(phase);
     }
@@ -90,14 +90,14 @@ final class CidTable {
             leaves.put(place.getKey(), grown);
             return;
         }
-        // whoever fills it in order leaves full leaves behind; readers may see both halves twice, never neither
+        // sorted inserts leave full leaves; a reader may see an entry twice during the split, but never miss it
         int cut = -at - 1 == size - 1 ? size - 1 : size / 2;
         Leaf right = grown.part(cut, size);
         leaves.put(right.key(0), right);
         leaves.put(place.getKey(), grown.part(0, cut));
     }
 
-    /** Forgets a CID; harmless when it is not there. */
+    /** Removes a CID; does nothing if it is absent. */
     void remove(Cid cid) {
         byte[] key = cid.bytes();
         Map.Entry<byte[], Leaf> place = leaves.floorEntry(key);
@@ -114,7 +114,7 @@ final class CidTable {
         }
     }
 
-    /** All behind a CID in order, null = from the start; changes meanwhile may or may not show. */
+    /** Lists the entries after a CID in order, or all if it is null. Concurrent changes may or may not appear. */
     Cursor<Entry> list(@Nullable Cid after) {
         byte[] from = after == null ? new byte[0] : after.bytes();
         byte[] first = leaves.floorKey(from);
@@ -160,7 +160,7 @@ final class CidTable {
         public void close() {}
     }
 
-    /** Some CIDs side by side. Never changed. */
+    /** An immutable sorted run of entries. */
     private static final class Leaf {
         private final byte[] keys;
         private final int[] ends;

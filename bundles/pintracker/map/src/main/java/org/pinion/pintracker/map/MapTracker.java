@@ -37,9 +37,9 @@ import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
 
 /**
- * Pins on this peer's IPFS node what the pin set allocates to it and unpins the rest. The status of every CID is in
- * memory: about 50 bytes for one with 36 bytes, see {@link CidTable}. A status never asks the IPFS node; what the node
- * lost shows after a {@link #reconcile() sync}, as a failed pin.
+ * Pins on this peer's IPFS node what the pin set allocates to it, and unpins the rest. The status of every CID is in
+ * memory, at about 50 bytes for a 36-byte CID; see {@link CidTable}. A status never consults the IPFS node, so a lost
+ * pin appears as failed only after a {@link #reconcile() sync}.
  */
 @Component(
         name = "org.pinion.pintracker.map",
@@ -55,12 +55,12 @@ import org.pinion.spi.pintracker.PinTracker;
         configurationPid = "org.pinion.pintracker.map",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class MapTracker extends AbstractTracker {
-    /** The error of a pin that the node does not hold any more; the words of earlier versions of the reference. */
+    /** The error of a pin that the node has lost, as worded by earlier versions of the reference. */
     static final String GONE_TEXT = "the item is unexpectedly not pinned on IPFS";
 
     private static final String SECTION = "maptracker";
 
-    /** Takes its section of service.json. */
+    /** Starts the tracker with its section of service.json. */
     @Activate
     public MapTracker(
             BundleContext context,
@@ -78,13 +78,13 @@ public final class MapTracker extends AbstractTracker {
                 secrets);
     }
 
-    /** Takes changed settings without a restart. */
+    /** Applies changed settings without a restart. */
     @Modified
     void modified(Map<String, Object> properties) {
         settings(TrackerSettings.of(properties, SECTION));
     }
 
-    /** Stops what runs; it is taken up again from the pin set and the rows. */
+    /** Cancels all operations. A successor resumes them from the pin set and the rows. */
     @Deactivate
     void close() {
         stop();

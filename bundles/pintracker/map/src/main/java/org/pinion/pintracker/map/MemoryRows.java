@@ -25,15 +25,14 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 
 /**
- * All rows in memory, and in the datastore for whoever comes after. Only the reasons of failures are read from the
- * datastore when they are asked for. Until everything was read into memory the datastore answers, so that a status is
- * right from the first moment.
+ * Keeps all rows in memory and writes them through to the datastore. Only the reasons of failures are read from the
+ * datastore on demand. Until loading has finished, reads go to the datastore, so statuses are always correct.
  */
 final class MemoryRows implements TrackRows {
-    /** Rows that are read before changes of the pin set have their turn again. */
+    /** The number of rows that are loaded before the lane processes changes of the pin set again. */
     private static final int ROWS_AT_ONCE = 4096;
 
-    private static final String REASON_AWAY = "its reason is in the datastore, which is away";
+    private static final String REASON_AWAY = "the reason cannot be read because the datastore is unavailable";
 
     private final StoredRows stored;
     private volatile CidTable table = new CidTable();
@@ -48,7 +47,7 @@ final class MemoryRows implements TrackRows {
         return stored.isThere();
     }
 
-    /** What is in memory answers while the datastore is away. */
+    /** Loaded rows remain readable while the datastore is unavailable. */
     @Override
     public boolean isReadable() {
         return loaded || stored.isThere();
@@ -113,7 +112,7 @@ final class MemoryRows implements TrackRows {
         return table.count((byte) phase.ordinal());
     }
 
-    /** Compared in the datastore, so that memory holds each CID once. */
+    /** The marks are in the datastore, so that memory holds each CID only once. */
     @Override
     public Marks marks() {
         return stored.marks();
@@ -130,10 +129,12 @@ final class MemoryRows implements TrackRows {
 
     private TrackRow failed(Cid cid, Phase phase, long sinceMillis) {
         if (!stored.isThere()) {
-            return new TrackRow(phase, 0, false, sinceMillis, REASON_AWAY); // a list of many would wait for each
+            // a listing would wait for the datastore at every row
+            return new TrackRow(phase, 0, false, sinceMillis, REASON_AWAY);
         }
         TrackRow row = stored.get(cid);
-        return row == null ? new TrackRow(phase, 0, false, sinceMillis, "") : row; // null: changed right now
+        // null if the row has just been deleted
+        return row == null ? new TrackRow(phase, 0, false, sinceMillis, "") : row;
     }
 
     private static byte phase(TrackRow row) {

@@ -40,8 +40,8 @@ import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
 
 /**
- * Pins on this peer's IPFS node what the pin set allocates to it and unpins the rest. It remembers only how operations
- * ended, in the datastore; everything else follows from the pin set and from what the node says when it is asked.
+ * Pins on this peer's IPFS node what the pin set allocates to it, and unpins the rest. It stores only the results of
+ * operations; everything else is derived from the pin set and the node's responses.
  */
 @Component(
         name = "org.pinion.pintracker.stateless",
@@ -59,7 +59,7 @@ import org.pinion.spi.pintracker.PinTracker;
 public final class StatelessTracker extends AbstractTracker {
     private static final String SECTION = "statelesstracker";
 
-    /** Takes its section of service.json. */
+    /** Starts the tracker with its section of service.json. */
     @Activate
     public StatelessTracker(
             BundleContext context,
@@ -77,13 +77,13 @@ public final class StatelessTracker extends AbstractTracker {
                 secrets);
     }
 
-    /** Takes changed settings without a restart. */
+    /** Applies changed settings without a restart. */
     @Modified
     void modified(Map<String, Object> properties) {
         settings(TrackerSettings.of(properties, SECTION));
     }
 
-    /** Stops what runs; it is taken up again from the pin set and the rows. */
+    /** Cancels all operations. A successor resumes them from the pin set and the rows. */
     @Deactivate
     void close() {
         stop();

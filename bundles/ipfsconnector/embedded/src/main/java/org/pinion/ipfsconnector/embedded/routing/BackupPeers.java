@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * DHT peers through which the node can join when its bootstrap peers are unreachable. The file has one address with {@code
- * /p2p} a line. It is only a cache: what cannot be read or written is logged and skipped. Blocks on the disk; one thread.
+ * DHT peers through which the node can join when its bootstrap peers are unreachable. The file has one address with
+ * {@code /p2p} per line. It is only a cache, so read and write errors are logged and ignored. For one thread; methods
+ * block on disk I/O.
  */
 final class BackupPeers {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -82,7 +83,9 @@ final class BackupPeers {
         return peers;
     }
 
-    /** Saves peers, the best first. Earlier ones fill the remaining room, so that an outage does not empty the file. */
+    /**
+     * Saves peers, the best first. Earlier ones fill the remaining entries, so that an outage does not empty the file.
+     */
     void save(Map<PeerId, List<Multiaddr>> current) {
         Map<PeerId, List<Multiaddr>> next = new LinkedHashMap<>();
         current.forEach((peer, addresses) -> addresses.forEach(address -> add(next, peer, address)));

@@ -38,11 +38,11 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
-/** Asks the DHT and the delegated routers at the same time. Any thread. */
+/** Queries the DHT and the delegated routers in parallel. Thread-safe. */
 public final class ContentRouting implements AutoCloseable {
-    private static final String BUSY = "too many questions to delegated routers at once";
-    private static final int QUESTIONS = 16;
-    private static final int WAITING_QUESTIONS = 256;
+    private static final String BUSY = "too many concurrent requests to delegated routers";
+    private static final int QUERIES = 16;
+    private static final int WAITING_QUERIES = 256;
     private static final Duration REQUEST = Duration.ofSeconds(10);
     /** As in Kubo. */
     private static final Duration SEARCH = Duration.ofMinutes(1);
@@ -69,7 +69,7 @@ public final class ContentRouting implements AutoCloseable {
     }
 
     /**
-     * Opens what the settings want on a host; the caller closes it before the host.
+     * Opens the configured routing on a host. The caller closes it before the host.
      *
      * @param peersFile where DHT peers are saved for the next start
      */
@@ -98,26 +98,26 @@ public final class ContentRouting implements AutoCloseable {
                 .toList();
         Workers workers = routers.isEmpty()
                 ? null
-                : executors.workers("ipfsconnector.embedded.routers", QUESTIONS, WAITING_QUESTIONS);
+                : executors.workers("ipfsconnector.embedded.routers", QUERIES, WAITING_QUERIES);
         return new ContentRouting(choice.type(), dht, joining, routers, workers);
     }
 
-    /** Who is asked, as the settings say it. */
+    /** The value of the setting {@code routing}. */
     public String type() {
         return type.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether there is anybody to ask. */
+    /** Whether there is a DHT or a delegated router to query. */
     public boolean isOn() {
         return dht != null || !routers.isEmpty();
     }
 
-    /** Whether there is anybody who can be told what this node has. */
+    /** Whether provider records can be published, which requires the DHT. */
     public boolean canProvide() {
         return dht != null;
     }
 
-    /** Providers that several sources name, each once, until there are enough. */
+    /** Deduplicates the providers from several sources until there are enough. */
     private static final class Collected {
         private final int most;
         private final Consumer<Provider> found;
@@ -130,7 +130,7 @@ public final class ContentRouting implements AutoCloseable {
             this.result = result;
         }
 
-        /** False when no more are wanted. */
+        /** Returns false when no more providers are wanted. */
         boolean add(Provider provider) {
             boolean isNew;
             boolean isEnough;
@@ -152,21 +152,21 @@ public final class ContentRouting implements AutoCloseable {
     public CompletableFuture<Void> findProviders(Cid cid, int most, Consumer<Provider> found) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         Collected all = new Collected(most, found, result);
-        List<CompletableFuture<Void>> questions = providerSources().stream()
+        List<CompletableFuture<Void>> queries = providerSources().stream()
                 .map(source -> source.find(cid, most, all::add))
                 .toList();
-        result.whenComplete((none, failure) -> questions.forEach(question -> question.cancel(false)));
-        end(questions, result);
+        result.whenComplete((none, failure) -> queries.forEach(query -> query.cancel(false)));
+        end(queries, result);
         return result;
     }
 
-    /** The DHT or one delegated router. Any thread. */
+    /** The DHT or one delegated router. Thread-safe. */
     public interface ProviderSource {
         /**
-         * Looks for providers; cancelling the future ends the search.
+         * Searches for providers; cancelling the future ends the search.
          *
-         * @param most how many providers to report at most
-         * @param found gets each provider, on any thread; must not block
+         * @param most the maximum number of providers to report
+         * @param found receives each provider, on any thread; must not block
          */
         CompletableFuture<Void> find(Cid cid, int most, Consumer<Provider> found);
     }
@@ -194,30 +194,30 @@ public final class ContentRouting implements AutoCloseable {
         });
     }
 
-    /** What a delegated router is asked. */
-    private interface Question<T> {
+    /** A blocking request to a delegated router. */
+    private interface Query<T> {
         @Nullable
         T ask() throws IOException;
     }
 
-    private <T> CompletableFuture<T> ask(CompletableFuture<T> result, Question<T> question) {
+    private <T> CompletableFuture<T> ask(CompletableFuture<T> result, Query<T> query) {
         if (workers == null) {
             throw new IllegalStateException("there are no delegated routers");
         }
         return workers.call(BUSY, result, () -> {
             try {
-                return question.ask();
+                return query.ask();
             } catch (IOException e) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
             }
         });
     }
 
-    /** Ends a search when all questions have: well if one of them did. */
-    private static <T> void end(List<CompletableFuture<T>> questions, CompletableFuture<T> result) {
-        CompletableFuture.allOf(questions.toArray(CompletableFuture[]::new)).whenComplete((none, failure) -> {
+    /** Completes a search when all queries have ended; it fails only if all of them failed. */
+    private static <T> void end(List<CompletableFuture<T>> queries, CompletableFuture<T> result) {
+        CompletableFuture.allOf(queries.toArray(CompletableFuture[]::new)).whenComplete((none, failure) -> {
             boolean allFailed =
-                    !questions.isEmpty() && questions.stream().allMatch(CompletableFuture::isCompletedExceptionally);
+                    !queries.isEmpty() && queries.stream().allMatch(CompletableFuture::isCompletedExceptionally);
             if (failure != null && allFailed) {
                 result.completeExceptionally(ClusterException.of(failure));
             } else {
@@ -229,9 +229,9 @@ public final class ContentRouting implements AutoCloseable {
     /** See {@link org.pinion.spi.ipfsnode.NodeRouting#findPeer}. */
     public CompletableFuture<List<Multiaddr>> findPeer(PeerId peer) {
         CompletableFuture<List<Multiaddr>> result = new CompletableFuture<>();
-        // the end is judged after every answer was looked at
+        // "not found" is decided only after every response was examined
         CompletableFuture<?>[] answers = lookUp(peer).stream()
-                .map(question -> question.thenAccept(addresses -> {
+                .map(query -> query.thenAccept(addresses -> {
                     if (!addresses.isEmpty()) {
                         result.complete(addresses);
                     }
@@ -247,22 +247,22 @@ public final class ContentRouting implements AutoCloseable {
         return result;
     }
 
-    /** Asks each source where a peer is. One may know only an old address while another has the new one. */
+    /** Queries each source for a peer's addresses. One may know only an old address while another has the new one. */
     public List<CompletableFuture<List<Multiaddr>>> lookUp(PeerId peer) {
-        List<CompletableFuture<List<Multiaddr>>> questions = new ArrayList<>();
+        List<CompletableFuture<List<Multiaddr>>> queries = new ArrayList<>();
         if (dht != null) {
-            questions.add(dht.findPeer(peer).toCompletableFuture());
+            queries.add(dht.findPeer(peer).toCompletableFuture());
         }
-        routers.forEach(router -> questions.add(ask(new CompletableFuture<>(), () -> router.findPeer(peer))));
-        return questions;
+        routers.forEach(router -> queries.add(ask(new CompletableFuture<>(), () -> router.findPeer(peer))));
+        return queries;
     }
 
-    /** Tells the DHT what we have; see {@link Routing#provide}. */
+    /** Publishes provider records in the DHT; see {@link Routing#provide}. */
     public CompletableFuture<List<Integer>> provide(List<byte[]> multihashes) {
         return dht == null
                 ? CompletableFuture.failedFuture(new ClusterException(
                         ErrorCode.NOT_SUPPORTED,
-                        "only the DHT can be told what this node has; ipfs_connector.embedded.routing has none"))
+                        "providing requires the DHT, which ipfs_connector.embedded.routing does not include"))
                 : dht.provide(multihashes);
     }
 

@@ -33,8 +33,8 @@ import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
 /**
- * A router that is asked over HTTP. Provider and peer lookups back off separately, because many routers serve only one of
- * them. Blocks: worker threads only.
+ * A client of one delegated HTTP router. Provider and peer lookups back off separately, because many routers serve only
+ * one of them. It blocks, so only worker threads may use it.
  *
  * @spec https://specs.ipfs.tech/routing/http-routing-v1/
  */
@@ -42,7 +42,9 @@ final class DelegatedRouter {
     private static final long MAX_ANSWER_BYTES = 4 << 20;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int UNPROCESSABLE = 422;
-    /** What is of use here: nodes that speak bitswap, or do not say what they speak, at addresses with TCP or QUIC or without any. */
+    /**
+     * Selects the usable providers: those with bitswap or unknown protocols, and with TCP, QUIC or unknown addresses.
+     */
     private static final String FILTERS =
             "?filter-addrs=unknown,tcp,quic-v1&filter-protocols=unknown,transport-bitswap";
 
@@ -55,10 +57,10 @@ final class DelegatedRouter {
     private final RouterBackoff peersBackoff;
 
     /**
-     * A router that was not asked yet.
+     * Creates a client.
      *
-     * @param endpoint its URL, with or without {@code /routing/v1}
-     * @param gateways whether providers that are gateways are of use too
+     * @param endpoint the router's URL, with or without {@code /routing/v1}
+     * @param gateways whether HTTP gateways are also wanted as providers
      */
     DelegatedRouter(URI endpoint, boolean gateways, LongSupplier nanoTime) {
         filters = gateways ? FILTERS + GATEWAYS : FILTERS;
@@ -67,7 +69,7 @@ final class DelegatedRouter {
         peersBackoff = new RouterBackoff(nanoTime);
     }
 
-    /** Bounds what is read. */
+    /** Limits the size of a response. */
     private static final class Limited extends FilterInputStream {
         private long left = MAX_ANSWER_BYTES;
 
@@ -84,7 +86,7 @@ final class DelegatedRouter {
         @Override
         public int read(byte[] target, int offset, int count) throws IOException {
             if (left <= 0) {
-                throw new IOException("the answer has more than " + MAX_ANSWER_BYTES + " bytes");
+                throw new IOException("the response has more than " + MAX_ANSWER_BYTES + " bytes");
             }
             int read = super.read(target, offset, (int) Math.min(count, left));
             left -= Math.max(read, 0);
@@ -93,16 +95,16 @@ final class DelegatedRouter {
     }
 
     /**
-     * Who has something.
+     * Finds the providers of a CID.
      *
-     * @param more gets each provider as it comes; false ends the reading
-     * @throws IOException naming the router, if it does not answer as it should, or is in backoff
+     * @param more receives each provider as it arrives; returns false to stop reading
+     * @throws IOException if the request fails or the router is in backoff; the message names the router
      */
     void findProviders(Cid cid, Predicate<Provider> more) throws IOException {
         ask("/routing/v1/providers/" + cid.toV1() + filters, providersBackoff, more);
     }
 
-    /** Where a node is said to be; empty if that is not known. Fails as {@link #findProviders}. */
+    /** Returns the addresses of a peer; empty if the router knows none. Fails as {@link #findProviders} does. */
     List<Multiaddr> findPeer(PeerId peer) throws IOException {
         List<Multiaddr> addresses = new ArrayList<>();
         ask("/routing/v1/peers/" + peer.toCid() + FILTERS, peersBackoff, found -> {
@@ -126,7 +128,7 @@ final class DelegatedRouter {
             }
             backoff.succeeded();
             if (isRefusal(status)) {
-                throw new IOException("it answers " + status);
+                throw new IOException("it responded with status " + status);
             }
         } catch (IOException e) {
             throw new IOException("delegated router " + endpoint + ": " + e.getMessage(), e);
@@ -153,7 +155,7 @@ final class DelegatedRouter {
                     peersBackoff.retryAfter(wait);
                 }
                 String location = connection.getHeaderField("Location");
-                throw new IOException("it answers " + status + (location == null ? "" : ", to go to " + location));
+                throw new IOException("it responded with status " + status + (location == null ? "" : ", redirecting to " + location));
             }
             return status;
         } finally {
@@ -177,7 +179,7 @@ final class DelegatedRouter {
         return Duration.ofMillis(now == 0 ? 0 : Math.max(0, response.getHeaderFieldDate("Retry-After", now) - now));
     }
 
-    /** A router on the public network has nothing to say about private ones. */
+    /** Removes private addresses from the records of a public router. */
     static Provider credible(Provider provider, boolean isPrivateRouter) {
         return new Provider(
                 provider.id(),
@@ -188,7 +190,7 @@ final class DelegatedRouter {
                 provider.protocols());
     }
 
-    /** Ends what is being read; whoever reads it gets a failure. Any thread. */
+    /** Aborts the running requests, which then fail. Thread-safe. */
     void close() {
         open.forEach(HttpURLConnection::disconnect);
     }

@@ -22,12 +22,12 @@ import javax.net.ssl.SSLSocketFactory;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.tls.SystemTrust;
 
-/** What is asked over HTTP of machines that others run. */
+/** Prepares HTTP requests to third-party routers and gateways. */
 final class HttpQuestion {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 15_000;
 
-    /** One for all, or no connection would be used again. */
+    /** Shared by all requests, because connections are reused only within one factory. */
     private static final SSLSocketFactory TLS = tls();
 
     private HttpQuestion() {}
@@ -41,9 +41,9 @@ final class HttpQuestion {
     }
 
     /**
-     * Prepares a request; nothing is sent yet. Whoever is asked cannot send us on to another place.
+     * Prepares a request without sending it. Redirects are not followed.
      *
-     * @param accept the types that are understood
+     * @param accept the value of the {@code Accept} header
      */
     static HttpURLConnection of(String url, String accept) throws IOException {
         HttpURLConnection connection =

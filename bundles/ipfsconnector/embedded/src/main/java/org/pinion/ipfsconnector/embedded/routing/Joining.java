@@ -35,12 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the DHT through the bootstrap peers, and again with exponential backoff whenever the routing table is nearly empty.
- * When the bootstrap peers fail or are slow, it dials the {@link BackupPeers} too. Fields belong to the lane.
+ * Joins the DHT through the bootstrap peers, and again with exponential backoff whenever the routing table is nearly
+ * empty. When the bootstrap peers fail or are slow, it also dials the {@link BackupPeers}. Owned by the lane.
  */
 final class Joining implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
-    /** Below so many peers of the DHT the named ones are dialled; as in Kubo. */
+    /** The bootstrap peers are dialled while the routing table has fewer peers than this, as in Kubo. */
     private static final int FEW = 4;
 
     /** How long the first bootstrap peers have before all others are dialled. */
@@ -73,7 +73,7 @@ final class Joining implements AutoCloseable {
         }
         isPublic = addresses.stream().anyMatch(address -> PublicNetwork.contains(address) || address.has("dnsaddr"));
         backup = new BackupPeers(backupFile);
-        // an operator who empties routing_bootstrap wants nobody to be dialled
+        // an empty routing_bootstrap means that no peer is dialled, not even a saved one
         if (!bootstrap.isEmpty()) {
             lane.execute(this::check);
             saveAfter(FIRST_WAIT);

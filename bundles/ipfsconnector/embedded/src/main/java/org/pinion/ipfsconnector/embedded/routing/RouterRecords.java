@@ -28,8 +28,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
 /**
- * Reads the records of delegated routers as they come: one on each line, or in the list of one object. Records of unknown
- * schemas, unreadable ids and addresses are skipped, as the specification wants.
+ * Parses the response of a delegated router as a stream: one record per line, or a list inside one object. Records with
+ * unknown schemas, and unreadable ids and addresses, are skipped as the specification requires.
  *
  * @spec https://specs.ipfs.tech/routing/http-routing-v1/
  */
@@ -45,7 +45,7 @@ final class RouterRecords {
 
     private RouterRecords() {}
 
-    /** One record, while it is read. */
+    /** A record that is being parsed. */
     private static final class Draft {
         private String schema = "";
         private @Nullable PeerId id;
@@ -60,10 +60,10 @@ final class RouterRecords {
     }
 
     /**
-     * Reads to the end, or until the reader has enough.
+     * Reads records until the stream ends or the consumer stops.
      *
-     * @param more gets each record; false ends the reading
-     * @throws IOException if it is no JSON, or the stream fails
+     * @param more receives each record; returns false to stop reading
+     * @throws IOException if the input is not JSON, or the stream fails
      */
     static void read(InputStream in, Predicate<Provider> more) throws IOException {
         try (JsonParser parser = JSON.createParser(in)) {
@@ -151,7 +151,7 @@ final class RouterRecords {
                 target.add(address);
             }
         } catch (IllegalArgumentException unreadable) {
-            // of a protocol that this version does not know: the others may do
+            // the address may use a protocol that this version does not know; the others remain usable
         }
     }
 }

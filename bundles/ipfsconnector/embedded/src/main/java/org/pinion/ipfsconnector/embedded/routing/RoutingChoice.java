@@ -20,30 +20,30 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.RoutingSettings.Mode;
 
 /**
- * Whom the node asks for content and nodes.
+ * How the node finds content and peers.
  *
- * @param type the keys {@code routing}
- * @param bootstrap peers through which it joins the DHT, addresses with {@code /p2p}: {@code routing_bootstrap}
- * @param endpoints delegated routers: {@code routing_endpoints}
- * @param gateways whether blocks are fetched over HTTP from providers that are gateways: {@code http_retrieval}
+ * @param type the setting {@code routing}
+ * @param bootstrap {@code routing_bootstrap}: addresses with {@code /p2p} through which the node joins the DHT
+ * @param endpoints {@code routing_endpoints}: the delegated routers
+ * @param gateways {@code http_retrieval}: whether blocks are fetched from providers that are HTTP gateways
  */
 public record RoutingChoice(Type type, List<Multiaddr> bootstrap, List<URI> endpoints, boolean gateways) {
-    /** Nobody is asked, and nothing goes outside. */
+    /** No routing, and no traffic to the public network. */
     public static final RoutingChoice NONE = new RoutingChoice(Type.NONE, List.of(), List.of(), false);
 
     /** Kinds of routing, with Kubo's names. */
     public enum Type {
-        /** Nobody. */
+        /** No routing. */
         NONE(Mode.OFF, false),
-        /** The DHT, which it serves while it is publicly reachable, and delegated routers. */
+        /** The DHT, as a server while the node is publicly reachable, and delegated routers. */
         AUTO(Mode.AUTO, true),
-        /** The same without serving. */
+        /** The DHT as a client, and delegated routers. */
         AUTOCLIENT(Mode.CLIENT, true),
-        /** The DHT, which it serves while it is publicly reachable. */
+        /** The DHT, as a server while the node is publicly reachable. */
         DHT(Mode.AUTO, false),
-        /** The DHT, without serving it. */
+        /** The DHT as a client. */
         DHTCLIENT(Mode.CLIENT, false),
-        /** The DHT, which it serves always. */
+        /** The DHT as a server. */
         DHTSERVER(Mode.SERVER, false),
         /** Delegated routers. */
         DELEGATED(Mode.OFF, true);
@@ -56,25 +56,25 @@ public record RoutingChoice(Type type, List<Multiaddr> bootstrap, List<URI> endp
             this.delegated = delegated;
         }
 
-        /** The part in the public DHT. */
+        /** The mode in the public DHT. */
         Mode dht() {
             return dht;
         }
 
-        /** The part in the DHT of the local network. */
+        /** The mode in the DHT of the local network. */
         Mode lan() {
             return dht == Mode.AUTO ? Mode.SERVER : dht;
         }
     }
 
-    /** Copies the lists; what the type has no use for is left out. */
+    /** Copies the lists, and drops the values that the type does not use. */
     public RoutingChoice {
         bootstrap = type.dht == Mode.OFF ? List.of() : List.copyOf(bootstrap);
         endpoints = type.delegated ? List.copyOf(endpoints) : List.of();
         gateways = gateways && type != Type.NONE;
     }
 
-    /** Reads the values of the settings, which were checked before. */
+    /** Parses settings that have already been validated. */
     public static RoutingChoice of(String type, List<Multiaddr> bootstrap, List<String> endpoints, boolean gateways) {
         return new RoutingChoice(
                 type.isEmpty() ? Type.NONE : Type.valueOf(type.toUpperCase(Locale.ROOT)),

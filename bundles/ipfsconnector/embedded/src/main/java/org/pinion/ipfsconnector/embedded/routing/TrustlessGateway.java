@@ -28,15 +28,15 @@ import org.pinion.libp2p.api.DialGate;
 import org.pinion.libp2p.api.PublicNetwork;
 
 /**
- * A provider that gives single blocks over HTTP. Nothing but one harmless question goes to an address that a stranger named
- * before it has shown to be such a gateway. Blocks: worker threads only.
+ * A provider that serves single blocks over HTTP. An address from an untrusted source receives only a harmless probe
+ * until it has proved to be such a gateway. It blocks, so only worker threads may use it.
  *
  * @spec https://specs.ipfs.tech/http-gateways/trustless-gateway/
  */
 public final class TrustlessGateway {
     private static final int MAX_BLOCK_BYTES = 2 << 20;
     private static final String RAW = "application/vnd.ipld.raw";
-    /** An empty block that is in its CID: every gateway has it. */
+    /** The probe: an empty block with an identity hash, which every gateway can serve. */
     private static final Cid EMPTY = Cid.parse("bafkqaaa");
 
     private final PeerId peer;
@@ -52,7 +52,7 @@ public final class TrustlessGateway {
         this.gate = gate;
     }
 
-    /** The gateway at the first address that is one of HTTP; strangers on the public network have to use TLS. */
+    /** Returns the gateway at the first HTTP address. Public addresses must use TLS. */
     public static Optional<TrustlessGateway> of(PeerId peer, List<Multiaddr> addresses, DialGate gate) {
         return addresses.stream()
                 .flatMap(address -> url(address).map(url -> new TrustlessGateway(peer, address, url, gate)).stream())
@@ -86,21 +86,21 @@ public final class TrustlessGateway {
     }
 
     /**
-     * A block, which was checked.
+     * Fetches a block and verifies its hash.
      *
-     * @throws IOException naming the gateway, if it is none, has no such block, or gives other bytes
+     * @throws IOException if the host is no gateway, lacks the block or sends wrong bytes; the message names it
      */
     public byte[] get(Cid cid) throws IOException {
         try {
             if (!proved) {
                 if (ask(EMPTY).length != 0) {
-                    throw new IOException("it is no trustless gateway");
+                    throw new IOException("it is not a trustless gateway");
                 }
                 proved = true;
             }
             byte[] data = ask(cid);
             if (!cid.multihash().matches(data)) {
-                throw new IOException("it gave other bytes for block " + cid);
+                throw new IOException("it sent wrong bytes for block " + cid);
             }
             return data;
         } catch (IOException e) {
@@ -109,15 +109,15 @@ public final class TrustlessGateway {
     }
 
     private byte[] ask(Cid cid) throws IOException {
-        // the answer is kept for the connection that follows
+        // the JVM caches the DNS result for the connection that follows
         for (InetAddress ip : InetAddress.getAllByName(url.getHost())) {
             if (!gate.allows(peer, address.withoutPeerId(), ip)) {
-                throw new IOException("not asked, a stranger named " + ip.getHostAddress());
+                throw new IOException("not contacted, because an untrusted peer named the private address " + ip.getHostAddress());
             }
         }
         HttpURLConnection connection = HttpQuestion.of(url + "/ipfs/" + cid + "?format=raw", RAW);
         int status = connection.getResponseCode();
-        // gateways that serve only their own content answer the probe so, and boxo accepts it
+        // gateways that serve only their own content respond to the probe like this, and boxo accepts it
         if (cid.equals(EMPTY)
                 && (status == HttpURLConnection.HTTP_NO_CONTENT || status == HttpURLConnection.HTTP_GONE)) {
             connection.disconnect();
@@ -125,7 +125,7 @@ public final class TrustlessGateway {
         }
         if (status != HttpURLConnection.HTTP_OK || !RAW.equals(connection.getContentType())) {
             connection.disconnect();
-            throw new IOException("it answers " + status + " with " + connection.getContentType());
+            throw new IOException("it responded with status " + status + " and type " + connection.getContentType());
         }
         try (InputStream body = connection.getInputStream()) {
             byte[] data = body.readNBytes(MAX_BLOCK_BYTES + 1);
