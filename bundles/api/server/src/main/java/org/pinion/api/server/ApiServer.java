@@ -342,20 +342,4 @@ public final class ApiServer implements Served {
     private interface Connectors {
         List<? extends AbstractConnector> open(Server server, HttpConnectionFactory http) throws IOException;
     }
-
-    /** The host and port of a TCP address. */
-    record HostPort(String host, int port) {
-        static HostPort of(Multiaddr address) throws IOException {
-            for (String protocol : List.of("ip4", "ip6", "dns4", "dns6", "dns")) {
-                Optional<String> host = address.value(protocol);
-                Optional<String> port = address.value("tcp");
-                if (host.isPresent() && port.isPresent()) {
-                    String zone =
-                            address.value("ip6zone").map(name -> "%" + name).orElse("");
-                    return new HostPort(host.get() + zone, Integer.parseInt(port.get()));
-                }
-            }
-            throw new IOException("address has neither a TCP port nor a unix path: " + address);
-        }
-    }
 }

@@ -86,7 +86,7 @@ final class OpenSocket implements AutoCloseable {
             if (unix.isPresent()) {
                 return openUnix(wanted, Path.of(unix.get()));
             }
-            ApiServer.HostPort target = ApiServer.HostPort.of(address);
+            HostPort target = HostPort.of(address);
             ServerSocketChannel channel = ServerSocketChannel.open(wanted.family());
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             return bound(
@@ -217,6 +217,22 @@ final class OpenSocket implements AutoCloseable {
             } catch (IOException e) {
                 LOG.warn("socket={} could not be removed: {}", file, e.toString());
             }
+        }
+    }
+
+    /** The host and port of a TCP address. */
+    private record HostPort(String host, int port) {
+        static HostPort of(Multiaddr address) throws IOException {
+            for (String protocol : List.of("ip4", "ip6", "dns4", "dns6", "dns")) {
+                Optional<String> host = address.value(protocol);
+                Optional<String> port = address.value("tcp");
+                if (host.isPresent() && port.isPresent()) {
+                    String zone =
+                            address.value("ip6zone").map(name -> "%" + name).orElse("");
+                    return new HostPort(host.get() + zone, Integer.parseInt(port.get()));
+                }
+            }
+            throw new IOException("address has neither a TCP port nor a unix path: " + address);
         }
     }
 }

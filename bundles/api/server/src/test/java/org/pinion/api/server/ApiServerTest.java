@@ -328,7 +328,7 @@ class ApiServerTest {
         Path file = Files.writeString(folder.resolve("notes.txt"), "important");
         EchoApi wrong = new EchoApi(EchoApi.settings("/unix" + file));
         assertThatThrownBy(() -> ApiServer.open(wrong, InstantSource.system()))
-                .hasMessageContaining("listen /unix" + file + ": bind: " + file + " is there and is no socket");
+                .hasMessageContaining("listen /unix" + file + ": bind: " + file + " exists and is not a socket");
         assertThat(file).hasContent("important");
     }
 

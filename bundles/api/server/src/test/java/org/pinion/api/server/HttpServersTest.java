@@ -50,7 +50,7 @@ class HttpServersTest {
         EchoApi same = new EchoApi(EchoApi.settings(address.toString()));
         servers.addApi(same);
         assertThat(((HttpListening) services.get(1)).failure().orElse(""))
-                .startsWith("listen " + address + ": echo is there and answers GET /id");
+                .startsWith("listen " + address + ": echo listens there and serves GET /id");
         servers.removeApi(same);
         servers.removeApi(one);
         assertThat(services).isEmpty();

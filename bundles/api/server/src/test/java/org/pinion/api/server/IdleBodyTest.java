@@ -77,7 +77,7 @@ class IdleBodyTest {
             stuck.broken.countDown();
         })) {
             assertThat(body.readNBytes(3)).hasSize(3);
-            assertThatThrownBy(body::read).hasMessage("no byte of the request's body came for 20ms");
+            assertThatThrownBy(body::read).hasMessage("no data of the request body was received for 20ms");
         }
         assertThat(cuts).hasValue(1);
     }

@@ -256,18 +256,18 @@ class SharedAddressTest {
         Named other = new Named("other", at(address), "GET /pins/all");
         refuses(
                 other,
-                "listen " + address + ": rest is there and answers GET /pins/{cid} and GET /pins/all, as other does");
+                "listen " + address + ": rest listens there and serves GET /pins/{cid} and GET /pins/all, as other does");
         servers.removeApi(other);
         refuses(
                 new Named("closed", withUser(at(address)), "GET /closed"),
-                "rest is there with another basic_auth_credentials; give closed the same");
+                "rest listens there with a different basic_auth_credentials; give closed the same");
         HttpSettings.Tls files = TestCertificate.of("localhost", "EC").write(folder);
         refuses(
                 new Named(
                         "secure",
                         EchoApi.with(at(address), Optional.of(files), Map.of(), Optional.empty()),
                         "GET /secure"),
-                "rest is there with another ssl_cert_file and ssl_key_file");
+                "rest listens there with a different ssl_cert_file and ssl_key_file");
         assertThat(get(address, "/pins/a")).endsWith("rest /pins/{cid}");
 
         rest.settings = withUser(at(address));

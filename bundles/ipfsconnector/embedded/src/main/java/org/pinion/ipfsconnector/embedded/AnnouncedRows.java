@@ -13,6 +13,8 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.util.Set;
+import java.util.HashSet;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,6 +42,8 @@ import org.pinion.spi.flow.Cursor;
 final class AnnouncedRows {
     /** The maximum number of rows in a batch. */
     static final int TOGETHER = 2048;
+
+    private static final int WRITE_BATCH = 512;
     /** The fraction of the interval over which a round is spread; the rest is left for retries. */
     private static final double SPREAD = 0.8;
     /** Rows with the same first 10 bits are due together, so that they share a lookup. */
@@ -96,21 +100,29 @@ final class AnnouncedRows {
         }
     }
 
-    private static final class Form implements Marks.Form {
+    /** Queues keys under one prefix, in batches. */
+    private final class Appender {
         private final byte prefix;
+        private final Set<Multihash> pending = new HashSet<>();
 
-        Form(byte prefix) {
+        Appender(byte prefix) {
             this.prefix = prefix;
         }
 
-        @Override
-        public byte[] key(Multihash hash) {
-            return NodeRows.announcement(prefix, hash);
+        void add(Cid cid) {
+            if (cid.multihash().code() != Multihash.IDENTITY) {
+                pending.add(cid.multihash());
+            }
+            if (pending.size() >= WRITE_BATCH) {
+                flush();
+            }
         }
 
-        @Override
-        public byte[] value(Multihash hash, byte mark) {
-            return NodeRows.announced(hash, mark);
+        void flush() {
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+            pending.forEach(hash -> batch.put(Space.NODE, NodeRows.announcement(prefix, hash), NodeRows.announced(hash)));
+            datastore.write(batch, Durability.LATER);
+            pending.clear();
         }
     }
 
@@ -122,21 +134,16 @@ final class AnnouncedRows {
 
     /** Queues new keys. Thread-safe. */
     void addNew(List<Cid> cids) {
-        Marks rows = marks(NodeRows.NEWS);
-        cids.stream()
-                .map(Cid::multihash)
-                .filter(hash -> hash.code() != Multihash.IDENTITY)
-                .forEach(hash -> rows.put(hash, Marks.HELD));
-        rows.flush();
+        Appender rows = new Appender(NodeRows.NEWS);
+cids.forEach(rows::add);
+rows.flush();
     }
 
-    private Marks marks(byte prefix) {
-        return new Marks(datastore, new Form(prefix), () -> new WriteBatch(Purpose.RECORDS));
-    }
+    
 
     /** The row that {@link #addNew} writes. */
     static Row newRow(Multihash hash) {
-        return new Row(NodeRows.announcement(NodeRows.NEWS, hash), NodeRows.announced(hash, Marks.HELD));
+        return new Row(NodeRows.announcement(NodeRows.NEWS, hash), NodeRows.announced(hash));
     }
 
     /** Returns the next batch of new rows, starting at a key. */
@@ -198,12 +205,12 @@ final class AnnouncedRows {
      *
      * @param check called before each block; an exception aborts the round, and the next attempt starts over
      */
-    void begin(Round round, Storage storage, Runnable check) {
+    void begin(Round round, ProvideSource storage, Runnable check) {
         datastore.write(
                 new WriteBatch(Purpose.MAKING_ROOM)
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.RENEWAL), NodeRows.to(NodeRows.RENEWAL)),
                 Durability.LATER);
-        Marks rows = marks(NodeRows.RENEWAL);
+        Appender rows = new Appender(NodeRows.RENEWAL);
         switch (round.strategy()) {
             case NONE -> {}
             case ROOTS -> fill(rows, storage.pins().list().map(Pins.Root::cid), check);
@@ -214,24 +221,20 @@ final class AnnouncedRows {
                 new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.ROUND, round.value()), Durability.LATER);
     }
 
-    private static void fillPinned(Marks rows, Storage storage, Runnable check) {
+    private static void fillPinned(Appender rows, ProvideSource storage, Runnable check) {
         PinScan scan = new PinScan(storage.blocks(), cid -> {
             check.run();
-            if (cid.multihash().code() != Multihash.IDENTITY) {
-                rows.put(cid.multihash(), Marks.HELD);
-            }
+            rows.add(cid);
         });
         storage.health().scanAll(scan, (root, result) -> {});
         rows.flush();
     }
 
-    private static void fill(Marks rows, Cursor<Cid> from, Runnable check) {
+    private static void fill(Appender rows, Cursor<Cid> from, Runnable check) {
         try (from) {
             for (Cid cid = from.next(); cid != null; cid = from.next()) {
                 check.run();
-                if (cid.multihash().code() != Multihash.IDENTITY) {
-                    rows.put(cid.multihash(), Marks.HELD);
-                }
+                rows.add(cid);
             }
         }
         rows.flush();

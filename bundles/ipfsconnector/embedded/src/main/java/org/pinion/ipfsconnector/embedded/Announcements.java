@@ -73,7 +73,7 @@ final class Announcements implements AutoCloseable {
 
     private final Plan plan;
     private final Function<List<byte[]>, CompletableFuture<List<Integer>>> provide;
-    private final Supplier<@Nullable Storage> storage;
+    private final Supplier<@Nullable ProvideSource> storage;
     private final Executors executors;
     private final Lane lane;
     private final Workers builder;
@@ -110,7 +110,7 @@ final class Announcements implements AutoCloseable {
     Announcements(
             Plan plan,
             Function<List<byte[]>, CompletableFuture<List<Integer>>> provide,
-            Supplier<@Nullable Storage> storage,
+            Supplier<@Nullable ProvideSource> storage,
             Executors executors) {
         this.plan = plan;
         this.provide = provide;
@@ -231,11 +231,11 @@ final class Announcements implements AutoCloseable {
             return;
         }
         try {
-            Storage there = storage.get();
-            if (there == null) {
+            ProvideSource source = storage.get();
+            if (source == null) {
                 runWithin(TOGETHER);
             } else {
-                startBatch(new AnnouncedRows(there.datastore()), there);
+                startBatch(new AnnouncedRows(source.datastore()), source);
             }
         } catch (ClusterException unreadable) {
             stats.failure("cannot read the provide queue: " + unreadable.getMessage());
@@ -243,8 +243,8 @@ final class Announcements implements AutoCloseable {
         }
     }
 
-    private void startBatch(AnnouncedRows rows, Storage there) {
-        Round round = currentRound(rows, there);
+    private void startBatch(AnnouncedRows rows, ProvideSource source) {
+        Round round = currentRound(rows, source);
         Instant now = executors.clock().instant();
         reprovidesFirst = !reprovidesFirst;
         for (ProvideQueue queue : reprovidesFirst ? List.of(reprovides, news) : List.of(news, reprovides)) {
@@ -335,11 +335,11 @@ final class Announcements implements AutoCloseable {
             return true;
         }
         try {
-            Storage there = storage.get();
-            if (there == null) {
+            ProvideSource source = storage.get();
+            if (source == null) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, "the datastore is unavailable");
             }
-            AnnouncedRows rows = new AnnouncedRows(there.datastore());
+            AnnouncedRows rows = new AnnouncedRows(source.datastore());
             rows.remove(accepted);
             accepted.forEach(row -> failedRoots.remove(hash(row)));
             if (wholeBatch) {
@@ -366,7 +366,7 @@ final class Announcements implements AutoCloseable {
     // ---- reprovide rounds ----
 
     /** Returns the running round, or null if there is none; starts to build the next one when it is due. */
-    private @Nullable Round currentRound(AnnouncedRows rows, Storage there) {
+    private @Nullable Round currentRound(AnnouncedRows rows, ProvideSource source) {
         if (plan.interval().isZero() || building) {
             return null;
         }
@@ -386,14 +386,14 @@ final class Announcements implements AutoCloseable {
                 && sameStrategy
                 && round.began().plus(REMEMBERED).isAfter(now)
                 && rows.nextDue(round, plan.interval()) == null;
-        build(rows, there, new Round(now, paced, plan.strategy()));
+        build(rows, source, new Round(now, paced, plan.strategy()));
         return null;
     }
 
-    private void build(AnnouncedRows rows, Storage there, Round round) {
+    private void build(AnnouncedRows rows, ProvideSource source, Round round) {
         building = true;
         builder.call("the previous reprovide round is still being prepared", () -> {
-                    rows.begin(round, there, this::checkOpen);
+                    rows.begin(round, source, this::checkOpen);
                     return null;
                 })
                 .whenComplete((none, failure) -> lane.executeAlways(() -> {

@@ -40,17 +40,17 @@ import org.pinion.spi.flow.Cursor;
  * owner republishes it.
  */
 final class DhtRecordRows implements RecordStore {
-    private final Supplier<@Nullable Storage> storage;
+    private final Supplier<@Nullable Datastore> store;
 
     /** The supplier returns null while the datastore is unavailable. */
-    DhtRecordRows(Supplier<@Nullable Storage> storage) {
-        this.storage = storage;
+    DhtRecordRows(Supplier<@Nullable Datastore> store) {
+        this.store = store;
     }
 
     /** Returns routings that keep their records in the node's datastore. */
-    static Routings routings(Routings plain, RoutingChoice choice, Supplier<@Nullable Storage> storage) {
+    static Routings routings(Routings plain, RoutingChoice choice, Supplier<@Nullable Datastore> store) {
         boolean expectsWan = choice.bootstrap().stream().anyMatch(DhtRecordRows::isPublicBootstrap);
-        DhtOptions options = new DhtOptions(new DhtRecordRows(storage), expectsWan);
+        DhtOptions options = new DhtOptions(new DhtRecordRows(store), expectsWan);
         return (host, settings) -> plain.open(host, settings, options);
     }
 
@@ -103,11 +103,11 @@ final class DhtRecordRows implements RecordStore {
     }
 
     private Datastore datastore() {
-        Storage current = storage.get();
+        Datastore current = store.get();
         if (current == null) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the datastore is unavailable");
         }
-        return current.datastore();
+        return current;
     }
 
     private static byte[] rowKey(byte[] key) {

@@ -107,8 +107,7 @@ public final class EmbeddedIpfs
                 ProblemSource,
                 ReachSource,
                 FigureSource {
-    /** The error of a task that a full or closed worker pool rejects. */
-    static final String BUSY = "the embedded IPFS node is busy or stopping";
+    
 
     /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
     private static final Duration UNREACHABLE_PATIENCE = Duration.ofMinutes(5);
@@ -158,13 +157,12 @@ public final class EmbeddedIpfs
         storages = new Storages(parts.of(Datastore.class), this::open);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
         try {
-            network = Network.open(
-                    settings,
+            network = Network.open(settings.network(),
                     folder.own().resolve("ipfs").resolve("key"),
                     new Network.Parts(
                             hosts,
                             exchanges,
-                            DhtRecordRows.routings(routings, settings.routing(), this::storageOrNull),
+                            DhtRecordRows.routings(routings, settings.routing(), this::datastoreOrNull),
                             executors),
                     this::blocksOrNull);
         } catch (RuntimeException e) {
@@ -177,7 +175,7 @@ public final class EmbeddedIpfs
         putters = executors.workers("ipfsconnector.embedded.put", PUT_THREADS, 0);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
         peering = new Peering(network, executors.lane("ipfsconnector.embedded.peering", 1024));
-        routes = new Routes(network.routing(), settings, this::storageOrNull, executors);
+        routes = new Routes(network.routing(), settings.announcements(), this::storageOrNull, executors);
         repairs = new RepairScheduler(this::storageOrNull, parts.of(PinTracker.class), executors);
         isOpen = true;
         network.connect(settings.neighbours());
@@ -200,7 +198,7 @@ public final class EmbeddedIpfs
 
     private Storage open(Datastore datastore) {
         Damage damage = new Damage(datastore, executors.clock(), repairs);
-        Storage storage = Storage.open(datastore, damage, settings, executors, network, ticks, routes.announcements());
+        Storage storage = Storage.open(datastore, damage, settings.storageMaxBytes(), settings.pinTimeout(), executors, network, ticks, routes.announcements());
         repairs.resume();
         return storage;
     }
@@ -210,7 +208,12 @@ public final class EmbeddedIpfs
         return isOpen ? storages.now() : null;
     }
 
-    private @Nullable Blockstore blocksOrNull() {
+    private @Nullable Datastore datastoreOrNull() {
+Storage current = storageOrNull();
+return current == null ? null : current.datastore();
+}
+
+private @Nullable Blockstore blocksOrNull() {
         Storage current = storageOrNull();
         return current == null ? null : current.blocks();
     }
@@ -226,7 +229,7 @@ public final class EmbeddedIpfs
         CompletableFuture<Void> walk = new CompletableFuture<>();
         // cancels a pin that is still queued
         result.whenComplete((none, failure) -> walk.cancel(false));
-        pinners.call(BUSY, walk, () -> {
+        pinners.call(Network.BUSY, walk, () -> {
                     storages.get().pinner().pin(pin, result);
                     return null;
                 })
@@ -264,7 +267,7 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<IpfsPinStatus> pinStatus(Pin pin) {
         return storages.call(storage -> CallerWaits.<IpfsPinStatus>call(
-                        readers, BUSY, () -> storage.health().status(pin.cid(), pin.maxDepth())))
+                        readers, Network.BUSY, () -> storage.health().status(pin.cid(), pin.maxDepth())))
                 .toCompletableFuture();
     }
 
@@ -276,7 +279,7 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<Void> putBlocks(Cursor<Block> blocks) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        putters.call(BUSY, result, () -> {
+        putters.call(Network.BUSY, result, () -> {
             try (Cursor<Block> counted = counts.count(blocks)) {
                 ticks.tick();
                 BlockWriter.write(counted, storages.get().blocks(), result::isDone);
@@ -368,7 +371,7 @@ public final class EmbeddedIpfs
 
     /** Waits for the datastore without occupying one of the few reader threads. */
     private <T> CompletableFuture<T> read(Function<Storage, T> task) {
-        return storages.call(storage -> readers.call(BUSY, () -> task.apply(storage)))
+        return storages.call(storage -> readers.call(Network.BUSY, () -> task.apply(storage)))
                 .toCompletableFuture();
     }
 

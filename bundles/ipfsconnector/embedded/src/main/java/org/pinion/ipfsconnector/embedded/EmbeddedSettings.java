@@ -59,7 +59,11 @@ record EmbeddedSettings(
         peers = List.copyOf(peers);
     }
 
-    /** Reads the component's properties. */
+    Network.Options network() {
+return new Network.Options(listen, announce, routing, portMapping);
+}
+
+/** Reads the component's properties. */
     static EmbeddedSettings of(Map<String, Object> properties) {
         SectionValues section = SectionValues.of(properties);
         return new EmbeddedSettings(

@@ -60,8 +60,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The node's libp2p host on the public network, with bitswap and content routing. Thread-safe. */
-final class Network implements PinWalk.Search, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+final class Network implements AutoCloseable {
+    /** The error of a task that a full or closed worker pool of the node rejects. */
+static final String BUSY = "the embedded IPFS node is busy or stopping";
+
+private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     private static final String PROTOCOL_VERSION = "ipfs/0.1.0";
     /** The connection watermarks of a node with routing; the values are Kubo's. */
     private static final int LOW_WATER = 32;
@@ -120,6 +123,16 @@ final class Network implements PinWalk.Search, AutoCloseable {
      */
     record Parts(HostFactory hosts, BlockExchanges exchanges, Routings routings, Executors executors) {}
 
+    /**
+     * The settings of the network.
+     *
+     * @param listen the listen addresses
+     * @param announce the addresses that are advertised instead; empty to advertise the real ones
+     * @param routing how the node finds content and peers
+     * @param portMapping whether the NAT router is asked for a port mapping; ignored without routing
+     */
+    record Options(List<Multiaddr> listen, List<Multiaddr> announce, RoutingChoice routing, boolean portMapping) {}
+
     /** Whether other nodes can reach this one, and at which addresses. */
     Reach reach() {
         return Reach.of(Reach.State.valueOf(host.reachability().name()), host.addresses(), PublicNetwork::contains);
@@ -136,7 +149,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
      * @param blocks returns the blockstore, or null while the datastore is unavailable
      * @throws ClusterException if the host cannot listen; the message names the address and the section
      */
-    static Network open(EmbeddedSettings settings, Path keyFile, Parts parts, Supplier<@Nullable Blockstore> blocks) {
+    static Network open(Options settings, Path keyFile, Parts parts, Supplier<@Nullable Blockstore> blocks) {
         HostSettings wanted = HostSettings.of(NodeKey.at(keyFile))
                 // TLS first, as in Kubo; it is several times faster than Noise on Java 17
                 .withSecureChannels(List.of(SecureChannel.TLS, SecureChannel.NOISE))
@@ -186,8 +199,8 @@ final class Network implements PinWalk.Search, AutoCloseable {
         return routing;
     }
 
-    @Override
-    public void wanted(Cid block, CompletableFuture<byte[]> want) {
+    /** Also asks the known gateways for a block that was requested by bitswap. */
+void wanted(Cid block, CompletableFuture<byte[]> want) {
         if (gateways != null) {
             gateways.ask(block, want);
         }
@@ -201,8 +214,8 @@ final class Network implements PinWalk.Search, AutoCloseable {
         return want;
     }
 
-    @Override
-    public void lookFor(Cid block, Cid root) {
+    /** Redials preferred peers, and searches for providers of a block and of the root of its DAG. */
+void lookFor(Cid block, Cid root) {
         named.redial();
         BooleanSupplier missing = () -> exchange.isWanted(block);
         finder.lookFor(root, missing);
@@ -211,8 +224,8 @@ final class Network implements PinWalk.Search, AutoCloseable {
         }
     }
 
-    @Override
-    public String outcome(Cid block, Cid root) {
+    /** Describes the result of {@link #lookFor} for an error message; empty if there was no search. */
+String outcome(Cid block, Cid root) {
         return finder.outcome(root, block);
     }
 
@@ -329,7 +342,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
      */
     CompletableFuture<byte[]> fetch(Cid cid, Blockstore store, Duration timeout, Workers workers) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        CompletableFuture<Void> looking = workers.call(EmbeddedIpfs.BUSY, () -> {
+        CompletableFuture<Void> looking = workers.call(BUSY, () -> {
             byte[] here = store.get(cid);
             if (here != null) {
                 result.complete(here);
@@ -356,7 +369,7 @@ final class Network implements PinWalk.Search, AutoCloseable {
             Workers workers,
             CompletableFuture<byte[]> result) {
         if (data != null) {
-            workers.call(EmbeddedIpfs.BUSY, result, () -> {
+            workers.call(BUSY, result, () -> {
                 NetworkReader.keep(store, new Block(cid, data));
                 return data;
             });

@@ -36,8 +36,8 @@ import org.pinion.ipld.multiformats.Varint;
  * d &lt;multihash&gt;    =                            a block that is corrupt, or whose bytes are missing
  * x &lt;CID&gt;          =                            a pin with a corrupt or missing block
  * m &lt;multihash&gt;                                 marks of an earlier release's collection; deleted at the start
- * n &lt;place&gt;        = mark multihash             a new key to provide; place: its SHA-256, the DHT key
- * r &lt;place&gt;        = mark multihash             a key to reprovide in this round
+ * n &lt;place&gt;        = 0 multihash                a new key to provide; place: its SHA-256, the DHT key
+ * r &lt;place&gt;        = 0 multihash                a key to reprovide in this round
  * t                = seconds paced strategy     when the round began, 8 bytes; 1 byte; text
  * h &lt;key&gt;          = value                      a row of the DHT server's record store
  * </pre>
@@ -99,11 +99,9 @@ final class NodeRows {
         return ByteBuffer.allocate(1 + place.length).put(prefix).put(place).array();
     }
 
-    static byte[] announced(Multihash hash, byte mark) {
-        ByteBuffer out = ByteBuffer.allocate(1 + hash.size()).put(mark);
-        hash.writeTo(out);
-        return out.array();
-    }
+    static byte[] announced(Multihash hash) {
+return hashKey((byte) 0, hash);
+}
 
     static byte[] announcedHash(byte[] value) {
         return Arrays.copyOfRange(value, 1, value.length);

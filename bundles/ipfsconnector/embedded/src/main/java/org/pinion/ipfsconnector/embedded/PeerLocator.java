@@ -172,12 +172,7 @@ final class PeerLocator {
                         : dial(peer, found).thenApply(none -> result.complete(null))))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(attempts)
-                .whenComplete((none, failure) -> result.completeExceptionally(new ClusterException(
-                        ErrorCode.NOT_FOUND,
-                        "nobody who was asked knows where " + peer + " is"
-                                + (failure == null
-                                        ? ""
-                                        : ": " + ClusterException.of(failure).getMessage()))));
+                .whenComplete((none, failure) -> result.completeExceptionally(ContentRouting.peerNotFound(peer, failure)));
         return result;
     }
 }

@@ -84,19 +84,9 @@ final class PinWalk {
      * @param nanoTime a monotonic clock
      * @param search asked, with exponential backoff, to find providers of blocks that do not arrive
      */
-    record Watch(Duration patience, LongSupplier nanoTime, Search search) {}
+    record Watch(Duration patience, LongSupplier nanoTime, Network search) {}
 
-    /** Finds nodes that are not connected. */
-    interface Search {
-        /** A block is asked for; others than connected nodes may bring it into the store, too. */
-        void wanted(Cid block, CompletableFuture<byte[]> want);
-
-        /** Looks for nodes that have a block, or else the root of the DAG that it belongs to. */
-        void lookFor(Cid block, Cid root);
-
-        /** What came of it, for people; empty if nobody was asked. */
-        String outcome(Cid block, Cid root);
-    }
+    
 
     /**
      * Prepares a walk.

@@ -223,7 +223,7 @@ final class RepairScheduler implements Damage.Listener, AutoCloseable {
     }
 
     private void run(String what, Runnable task, Runnable afterwards) {
-        workers.call(EmbeddedIpfs.BUSY, () -> {
+        workers.call(Network.BUSY, () -> {
                     task.run();
                     return null;
                 })

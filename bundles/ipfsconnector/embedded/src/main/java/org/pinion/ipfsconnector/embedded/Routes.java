@@ -44,14 +44,14 @@ final class Routes implements NodeRouting, AutoCloseable {
     /** Starts providing according to the plan, if the routing includes the DHT. */
     Routes(
             ContentRouting routing,
-            EmbeddedSettings settings,
-            Supplier<@Nullable Storage> storage,
+            Announcements.Plan wanted,
+            Supplier<@Nullable ProvideSource> storage,
             Executors executors) {
         this.routing = routing;
         notProviding = new LastingProblem("ipfs-not-providing", PROVIDE_PATIENCE, executors);
         Announcements.Plan plan = routing.canProvide()
-                ? settings.announcements()
-                : new Announcements.Plan(Strategy.NONE, settings.announcements().interval());
+                ? wanted
+                : new Announcements.Plan(Strategy.NONE, wanted.interval());
         announcements = new Announcements(plan, routing::provide, storage, executors);
     }
 

@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.time.Duration;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
@@ -20,19 +21,19 @@ import org.pinion.spi.informer.InformerTicks;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** The node's repository in one datastore: its blocks and pins, and the objects that maintain them. */
-record Storage(Datastore datastore, Blockstore blocks, Pins pins, PinHealth health, Pinner pinner) {
+record Storage(Datastore datastore, Blockstore blocks, Pins pins, PinHealth health, Pinner pinner) implements ProvideSource {
     static Storage open(
             Datastore datastore,
             Damage damage,
-            EmbeddedSettings settings,
+            long maxBytes, Duration pinTimeout,
             Executors executors,
             Network network,
             InformerTicks ticks,
             Announcements announcements) {
-        StorageLimit limit = new StorageLimit(settings.storageMaxBytes(), executors.clock());
+        StorageLimit limit = new StorageLimit(maxBytes, executors.clock());
         Blockstore blocks = new Blockstore(datastore, limit, damage, executors::nanoTime, network::haveNewBlock);
         Pins pins = new Pins(datastore);
-        PinWalk.Watch watch = new PinWalk.Watch(settings.pinTimeout(), executors::nanoTime, network);
+        PinWalk.Watch watch = new PinWalk.Watch(pinTimeout, executors::nanoTime, network);
         PinHealth health = new PinHealth(blocks, pins, executors.clock());
         Pinner pinner = new Pinner(blocks, pins, health, network, watch, ticks, announcements);
         return new Storage(datastore, blocks, pins, health, pinner);

@@ -327,7 +327,7 @@ class EmbeddedIpfsTest {
         put(node, TestNode.deepFile(14, 100_000));
         try (var first = node.ipfs.collectGarbage()) {
             first.next();
-            assertThatThrownBy(node::collect).hasMessageContaining("runs already");
+            assertThatThrownBy(node::collect).hasMessageContaining("is already running");
         }
         assertThat(node.collect()).isNotEmpty();
     }

@@ -105,7 +105,7 @@ class NetworkTest {
             return host;
         };
         Network network = Network.open(
-                EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section)),
+                EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section)).network(),
                 folder.resolve("key"),
                 new Network.Parts(hosts, load(BlockExchanges.class), load(Routings.class), executors),
                 () -> null);

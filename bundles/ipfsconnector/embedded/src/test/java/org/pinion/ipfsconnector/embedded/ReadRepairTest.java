@@ -156,7 +156,7 @@ class ReadRepairTest {
 
         assertThat(status(root)).isEqualTo(IpfsPinStatus.UNPINNED);
         assertThat(status(other)).isEqualTo(IpfsPinStatus.RECURSIVE);
-        assertThatThrownBy(() -> node.pin(root)).hasMessageContaining("no block came");
+        assertThatThrownBy(() -> node.pin(root)).hasMessageContaining("no block was received");
         restart();
         assertThat(status(root)).isEqualTo(IpfsPinStatus.UNPINNED);
         await("both pins are named", () -> node.ipfs.problems().toString().contains(parent.toString()));

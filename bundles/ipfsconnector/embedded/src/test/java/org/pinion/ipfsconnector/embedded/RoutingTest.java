@@ -117,7 +117,7 @@ class RoutingTest {
         }
         assertThatThrownBy(() ->
                         seeker.ipfs().dial(PeerId.parse(STRANGER), List.of()).join())
-                .hasMessageContaining("nobody who was asked knows where");
+                .hasMessageContaining("no routing source knows the address of");
     }
 
     @Test

@@ -157,15 +157,12 @@ public abstract class AbstractTracker
                         this::untoldChanges,
                         this::tell));
         catchUp = new CatchUp(new CatchUp.Means(
-                kind.name, clock, workers, engine, rows, self, kind.missing::at, this::missedChanges));
+                kind.name, clock, workers, engine, rows, self, kind.missing, this::missedChanges));
         statuses = new Statuses(new Statuses.Means(clock, engine, catchUp, rows, self, state::get, ipfs::now));
         share = new Share(new Share.Means(
                 log,
                 engine.lane(),
-                self.duty(),
-                rows,
-                store,
-                parts.of(IpfsBlocks.class),
+                self.duty(), this::pinnedAfter, this::pinned, store, parts.of(IpfsBlocks.class),
                 this::pins,
                 () -> engine.operations().queuedPins() == 0,
                 this::untoldChanges));
@@ -252,7 +249,15 @@ public abstract class AbstractTracker
         }
     }
 
-    private long pins() {
+    private Cursor<Cid> pinnedAfter(@Nullable Cid after) {
+return rows.list(after).filter(tracked -> isPinned(tracked.row())).map(Tracked::cid);
+}
+
+private static boolean isPinned(@Nullable TrackRow row) {
+return row != null && row.phase() == TrackRow.Phase.PINNED;
+}
+
+private long pins() {
         PinState pins = state.now();
         return pins == null ? 0 : pins.size();
     }
@@ -331,10 +336,7 @@ public abstract class AbstractTracker
     @Override
     public final Cursor<Cid> retained() {
         engine.takenUp().join();
-        return engine.retention().index().list(null).filter(cid -> {
-            TrackRow row = rows.get(cid);
-            return row != null && row.phase() == TrackRow.Phase.PINNED;
-        });
+        return engine.retention().index().list(null).filter(cid -> isPinned(rows.get(cid)));
     }
 
     @Override

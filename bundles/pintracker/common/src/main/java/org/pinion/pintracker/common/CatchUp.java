@@ -58,7 +58,7 @@ final class CatchUp {
     private final Engine engine;
     private final TrackRows rows;
     private final Self self;
-    private final Reconciler.Missing missing;
+    private final AbstractTracker.LostRow missing;
     private final Runnable retry;
     private @Nullable CompletableFuture<Void> reconciling;
     private Instant reconciled = Instant.EPOCH;
@@ -87,7 +87,7 @@ final class CatchUp {
             Engine engine,
             TrackRows rows,
             Self self,
-            Reconciler.Missing missing,
+            AbstractTracker.LostRow missing,
             Runnable retry) {}
 
     CatchUp(Means means) {

@@ -130,7 +130,7 @@ final class Engine {
                 () -> throttle.isActive(executors.nanoTime()));
         results = new Results(log, rows, means.listener, intake::missed);
         this.settings = settings;
-        operations = new Operations(() -> this.settings);
+        operations = new Operations(() -> this.settings.queueLimits());
         failures = new FailureLog(log, lane);
         retries = new Retries(lane, executors::nanoTime, this::tryAgain);
         retention = new Retention(new Retention.Means(
@@ -160,8 +160,7 @@ final class Engine {
                 clock,
                 duty,
                 operations,
-                results,
-                () -> this.settings,
+                means.listener, () -> this.settings.concurrentPins(),
                 ipfs::now,
                 waited -> throttle.tryAcquire(waited, executors.nanoTime()),
                 this::pin,

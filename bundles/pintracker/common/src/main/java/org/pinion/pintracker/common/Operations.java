@@ -45,7 +45,7 @@ final class Operations {
     private final Line oldAgain = new Line();
     private final List<Line> pins = List.of(here, young, youngAgain, old, oldAgain);
     private final Line unpins = new Line();
-    private final Supplier<TrackerSettings> settings;
+    private final Supplier<QueueLimits> settings;
     private volatile int queuedPins;
     /**
      * When the oldest queued pin was queued, in milliseconds since the epoch; {@link Long#MAX_VALUE} if there is none.
@@ -65,7 +65,7 @@ final class Operations {
     }
 
     /** Creates an empty table. The limits are read for each operation, so a changed setting applies immediately. */
-    Operations(Supplier<TrackerSettings> settings) {
+    Operations(Supplier<QueueLimits> settings) {
         this.settings = settings;
     }
 
@@ -97,7 +97,7 @@ final class Operations {
     }
 
     /** Whether a pin takes precedence over older and often retried ones. */
-    static boolean isPriority(Pin pin, int attempts, TrackerSettings settings, Instant now) {
+    static boolean isPriority(Pin pin, int attempts, QueueLimits settings, Instant now) {
         Instant created = pin.timestamp();
         return created != null
                 && now.isBefore(created.plus(settings.priorityPinMaxAge()))

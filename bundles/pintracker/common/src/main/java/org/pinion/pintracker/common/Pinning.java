@@ -13,6 +13,8 @@
  */
 package org.pinion.pintracker.common;
 
+import java.util.function.IntSupplier;
+import org.pinion.spi.pintracker.StatusListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -57,8 +59,7 @@ final class Pinning {
             InstantSource clock,
             Duty duty,
             Operations operations,
-            Results results,
-            Supplier<TrackerSettings> settings,
+            StatusListener listener, IntSupplier concurrentPins,
             Supplier<@Nullable IpfsConnector> ipfs,
             Predicate<Duration> admits,
             Begin begin,
@@ -83,7 +84,7 @@ final class Pinning {
         if (operations.hasHere()) {
             places.sort(cid -> Scout.waits(node, cid), Places.SHORT_PATIENCE);
         }
-        int most = means.settings.get().concurrentPins();
+        int most = means.concurrentPins.getAsInt();
         for (Places.Turn turn = places.next(operations, most, now.toEpochMilli());
                 turn != null;
                 turn = places.next(operations, most, now.toEpochMilli())) {
@@ -95,7 +96,7 @@ final class Pinning {
             if (last != null) {
                 places.end(last);
                 operations.giveWay(last, now);
-                means.results.tell(last.cid(), TrackerStatus.PIN_QUEUED, last.attempts() - 1);
+                means.listener.statusChanged(last.cid(), TrackerStatus.PIN_QUEUED, "", last.attempts() - 1);
             }
             operations.start(turn.begins(), now);
             begin(node, pins, turn.begins());
@@ -145,7 +146,7 @@ final class Pinning {
         }
         places.begin(operation);
         running = places.size();
-        means.results.tell(operation.cid(), TrackerStatus.PINNING, operation.attempts());
+        means.listener.statusChanged(operation.cid(), TrackerStatus.PINNING, "", operation.attempts());
         means.begin.pin(node, operation, pin);
     }
 

@@ -41,7 +41,7 @@ final class Reconciler {
     private final TrackRows rows;
     private final IpfsConnector ipfs;
     private final Duty duty;
-    private final Missing missing;
+    private final AbstractTracker.LostRow missing;
 
     /**
      * A change that the reconciliation found.
@@ -69,13 +69,9 @@ final class Reconciler {
      */
     record Found(List<Correction> corrections, @Nullable Cid last) {}
 
-    /** Creates the row of a pin that the node has lost. */
-    @FunctionalInterface
-    interface Missing {
-        TrackRow row(long nowMillis);
-    }
+    
 
-    Reconciler(PinState state, TrackRows rows, IpfsConnector ipfs, Duty duty, Missing missing) {
+    Reconciler(PinState state, TrackRows rows, IpfsConnector ipfs, Duty duty, AbstractTracker.LostRow missing) {
         this.state = state;
         this.missing = missing;
         this.rows = rows;
@@ -144,7 +140,7 @@ final class Reconciler {
      * @param held the pin status on the node
      */
     static @Nullable Correction correct(
-            Tracked tracked, IpfsPinStatus held, Duty duty, Missing missing, long nowMillis) {
+            Tracked tracked, IpfsPinStatus held, Duty duty, AbstractTracker.LostRow missing, long nowMillis) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
         if (pin == null) {
@@ -165,7 +161,7 @@ final class Reconciler {
         }
         // a CID without a row was never pinned here and still has to be queued
         boolean lost = row != null && row.phase() == TrackRow.Phase.PINNED;
-        return lost ? new Correction(tracked.cid(), row, missing.row(nowMillis)) : null;
+        return lost ? new Correction(tracked.cid(), row, missing.at(nowMillis)) : null;
     }
 
     /** Whether a CID was added or changed after the node was listed, so that its mark may be stale. */

@@ -13,6 +13,7 @@
  */
 package org.pinion.pintracker.common;
 
+import java.util.function.Function;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +90,7 @@ final class Share {
             Logger log,
             Lane lane,
             Duty duty,
-            TrackRows rows,
+            Function<@Nullable Cid, Cursor<Cid>> pinned, LongSupplier pinnedCount,
             Part<Datastore> store,
             Part<IpfsBlocks> blocks,
             LongSupplier pins,
@@ -116,7 +117,7 @@ final class Share {
         }
         if (wanted.isAll()) {
             take(Duty.ALL);
-        } else if (highest == null && means.rows.count(TrackRow.Phase.PINNED) > 0) {
+        } else if (highest == null && means.pinnedCount.getAsLong() > 0) {
             weighing = true;
             weighBehind(null);
         } else if (highest == null) {
@@ -137,13 +138,10 @@ final class Share {
         FollowerShare asked = share;
         Cid last = null;
         List<CompletionStage<?>> some = new ArrayList<>();
-        try (Cursor<Tracked> rows = means.rows.list(after)) {
-            for (Tracked next = rows.next(); next != null && some.size() < AT_ONCE; next = rows.next()) {
-                TrackRow row = next.row();
-                if (row != null && row.phase() == TrackRow.Phase.PINNED) {
-                    last = next.cid();
-                    some.add(weigh(last));
-                }
+        try (Cursor<Cid> pinned = means.pinned.apply(after)) {
+for (Cid next = pinned.next(); next != null && some.size() < AT_ONCE; next = pinned.next()) {
+last = next;
+some.add(weigh(next));
             }
         }
         Cid end = last;

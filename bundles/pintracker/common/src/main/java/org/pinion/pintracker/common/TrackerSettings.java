@@ -67,6 +67,10 @@ public record TrackerSettings(
         this(maxPinQueueSize, concurrentPins, priorityPinMaxAge, priorityPinMaxRetries, 0);
     }
 
+QueueLimits queueLimits() {
+return new QueueLimits(maxPinQueueSize, priorityPinMaxAge, priorityPinMaxRetries);
+}
+
     /**
      * Reads a component's properties. A key that is missing or 0 has its default.
      *

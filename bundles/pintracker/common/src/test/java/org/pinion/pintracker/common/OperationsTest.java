@@ -27,7 +27,7 @@ import org.pinion.pintracker.common.Operation.Kind;
 import org.pinion.pintracker.common.Operations.Outcome;
 
 class OperationsTest {
-    private static final TrackerSettings SETTINGS = new TrackerSettings(3, 2, Duration.ofHours(24), 1);
+    private static final QueueLimits SETTINGS = new QueueLimits(3, Duration.ofHours(24), 1);
     private static final Instant NOW = CREATED.plusSeconds(60);
 
     private final Operations operations = new Operations(() -> SETTINGS);
@@ -157,7 +157,7 @@ class OperationsTest {
 
     @Test
     void whatDoesNotFitIntoMemoryIsLeftExceptWhatUndoesARunningOne() {
-        Operations many = new Operations(() -> TrackerSettings.DEFAULT);
+        Operations many = new Operations(() -> new QueueLimits(1_000_000, Duration.ofHours(24), 5));
         for (int i = 0; i <= Operations.MOST_WAITING; i++) {
             many.unpin(cid(i), Kind.UNPIN, 0, NOW);
         }

@@ -238,13 +238,14 @@ public final class ContentRouting implements AutoCloseable {
                 }))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers)
-                .whenComplete((none, failure) -> result.completeExceptionally(new ClusterException(
-                        ErrorCode.NOT_FOUND,
-                        "nobody who was asked knows where " + peer + " is"
-                                + (failure == null
-                                        ? ""
-                                        : ": " + ClusterException.of(failure).getMessage()))));
+                .whenComplete((none, failure) -> result.completeExceptionally(peerNotFound(peer, failure)));
         return result;
+    }
+
+    /** The error of a lookup in which no source knew a peer; {@code failure} is that of a source, if one failed. */
+    public static ClusterException peerNotFound(PeerId peer, @Nullable Throwable failure) {
+        return new ClusterException(ErrorCode.NOT_FOUND, "no routing source knows the address of " + peer
+                + (failure == null ? "" : ": " + ClusterException.of(failure).getMessage()));
     }
 
     /** Queries each source for a peer's addresses. One may know only an old address while another has the new one. */

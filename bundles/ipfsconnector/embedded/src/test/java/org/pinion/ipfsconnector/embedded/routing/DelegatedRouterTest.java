@@ -108,7 +108,7 @@ class DelegatedRouterTest {
         status = 302;
         assertThatThrownBy(() -> providers(router("")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("it answers 302, to go to http://127.0.0.1:1/elsewhere");
+                .hasMessageContaining("it responded with status 302, redirecting to http://127.0.0.1:1/elsewhere");
         assertThat(asked).hasSize(1);
     }
 
@@ -116,12 +116,12 @@ class DelegatedRouterTest {
     void theBackoffGrowsFromHalfASecondToThirtySeconds() throws Exception {
         status = 503;
         DelegatedRouter router = router("");
-        assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 503");
+        assertThatThrownBy(() -> providers(router)).hasMessageContaining("it responded with status 503");
         assertThatThrownBy(() -> providers(router)).hasMessageContaining("not asked for another 1 s");
         assertThat(asked).hasSize(1);
         nanos.addAndGet(Duration.ofMillis(500).toNanos());
         for (int i = 0; i < 20; i++) {
-            assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 503");
+            assertThatThrownBy(() -> providers(router)).hasMessageContaining("it responded with status 503");
             nanos.addAndGet(Duration.ofMillis(500).toNanos());
             assertThatThrownBy(() -> providers(router)).hasMessageContaining("not asked for another");
             nanos.addAndGet(Duration.ofMillis(29_500).toNanos());
@@ -150,7 +150,7 @@ class DelegatedRouterTest {
             DelegatedRouter router = router("");
             status = 429;
             retryAfter = wait.getKey();
-            assertThatThrownBy(() -> providers(router)).hasMessageContaining("it answers 429");
+            assertThatThrownBy(() -> providers(router)).hasMessageContaining("it responded with status 429");
             status = 200;
             nanos.addAndGet(Duration.ofSeconds(wait.getValue() - 1).toNanos());
             assertThatThrownBy(() -> router.findPeer(PEER)).hasMessageContaining("not asked for another");
@@ -167,7 +167,7 @@ class DelegatedRouterTest {
             assertThat(router.findPeer(PEER)).isEmpty();
         }
         status = 500;
-        assertThatThrownBy(() -> router.findPeer(PEER)).hasMessageContaining("it answers 500");
+        assertThatThrownBy(() -> router.findPeer(PEER)).hasMessageContaining("it responded with status 500");
         status = 200;
         assertThat(providers(router)).hasSize(1);
     }

@@ -123,14 +123,14 @@ class TrustlessGatewayTest {
     @Test
     void wrongAndTooManyBytesAreRefused() {
         answer = new byte[] {3, 2, 1};
-        assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("other bytes for block " + CID);
+        assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("wrong bytes for block " + CID);
         answer = new byte[(2 << 20) + 1];
         assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("more than 2097152 bytes");
     }
 
     @Test
     void machinesThatMayNotBeDialledAreNotAsked() {
-        assertThatThrownBy(() -> gateway(false).get(CID)).hasMessageContaining("not asked, a stranger named 127.0.0.1");
+        assertThatThrownBy(() -> gateway(false).get(CID)).hasMessageContaining("not contacted, because an untrusted peer named the private address 127.0.0.1");
         assertThat(asked).isEmpty();
     }
 }
