@@ -48,7 +48,7 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
     private static final int MIN_HEADER_BYTES = 4096;
     private static final JsonFactory JSON = new JsonFactory();
     /** Defaults for the keys that a third-party API omits; they are those of the REST API. */
-    private static final Properties OTHERWISE = load("listener.properties");
+    private static final Properties DEFAULTS = load("listener.properties");
 
     HttpSettings settings(Multiaddr otherwise, Optional<String> credentials, Optional<String> privateKey) {
         List<Multiaddr> listen = addresses("http_listen_multiaddress");
@@ -145,7 +145,7 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
     private String text(String key) {
         Object value = values.get(key);
         String text = value == null ? "" : value.toString();
-        return text.isEmpty() ? OTHERWISE.getProperty(key, "") : text;
+        return text.isEmpty() ? DEFAULTS.getProperty(key, "") : text;
     }
 
     private static Properties load(String name) {

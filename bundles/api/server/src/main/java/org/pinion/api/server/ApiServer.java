@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.eclipse.jetty.alpn.java.server.JDK9ServerALPNProcessor;
@@ -29,6 +28,16 @@ import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.server.dispatch.ApiHandler;
+import org.pinion.api.server.dispatch.PlainTextErrorHandler;
+import org.pinion.api.server.dispatch.RequestDispatcher;
+import org.pinion.api.server.dispatch.RequestWorkers;
+import org.pinion.api.server.transport.BoundSocket;
+import org.pinion.api.server.transport.FirstRequestDeadline;
+import org.pinion.api.server.transport.HttpProtocols;
+import org.pinion.api.server.transport.RequestHeadBudget;
+import org.pinion.api.server.transport.SocketConnector;
+import org.pinion.api.server.transport.StreamConnector;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.http.HttpApi;
@@ -40,10 +49,10 @@ import org.slf4j.LoggerFactory;
  * A Jetty server for one {@link HttpApi} and its <em>guests</em>, the other APIs that share its addresses. The caller
  * opens and closes it. Requests run on the server's own bounded thread pool.
  */
-public final class ApiServer implements Served {
+public final class ApiServer implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
 
-    /** Threads for selectors, new connections and the completion of reads and writes; handlers run on {@link RequestWorkers}. */
+    /** Threads for selectors, new connections and the completion of reads and writes; handlers run on {@link org.pinion.api.server.dispatch.RequestWorkers}. */
     private static final int MAX_IO_THREADS = 128;
 
     private static final int MIN_IO_THREADS = 3;
@@ -63,13 +72,13 @@ public final class ApiServer implements Served {
 
     private final CompletableFuture<Void> guestsStopped = new CompletableFuture<>();
     private final Server server;
-    private final SharedHandler handler;
-    private final List<OpenSocket> listeners;
+    private final RequestDispatcher handler;
+    private final List<BoundSocket> listeners;
     private volatile boolean leaving;
     /** The guests at the time of {@link #leave}. Their open requests still run on this server. */
     private volatile List<ApiHandler> moved = List.of();
 
-    private ApiServer(Server server, SharedHandler handler, List<OpenSocket> listeners) {
+    private ApiServer(Server server, RequestDispatcher handler, List<BoundSocket> listeners) {
         this.server = server;
         this.handler = handler;
         this.listeners = new ArrayList<>(listeners);
@@ -106,27 +115,27 @@ public final class ApiServer implements Served {
             throw new IOException("no listen address is set");
         }
         HttpApi api = own.api();
-        List<OpenSocket> old =
+        List<BoundSocket> old =
                 before.stream().flatMap(server -> server.listeners().stream()).toList();
-        List<OpenSocket> listeners = OpenSocket.open(listen, old);
+        List<BoundSocket> listeners = BoundSocket.open(listen, old);
         ApiServer next;
         try {
             HttpSettings settings = api.settings();
             int lineBytes = api.maxRequestLineBytes();
-            LongHeads heads = lineBytes > 0 ? new LongHeads(LONG_HEADS_BYTES) : null;
+            RequestHeadBudget heads = lineBytes > 0 ? new RequestHeadBudget(LONG_HEADS_BYTES) : null;
             next = start(own, listeners, lineBytes, (server, http) -> {
                 List<AbstractConnector> connectors = new ArrayList<>();
-                for (OpenSocket listener : listeners) {
+                for (BoundSocket listener : listeners) {
                     connectors.add(
                             new SocketConnector(server, listener, heads, HttpProtocols.of(api.name(), settings, http)));
                 }
                 return connectors;
             });
         } catch (IOException | RuntimeException e) {
-            listeners.stream().filter(one -> !old.contains(one)).forEach(OpenSocket::close);
+            listeners.stream().filter(one -> !old.contains(one)).forEach(BoundSocket::close);
             throw e;
         }
-        before.forEach(server -> server.passOn(listeners));
+        before.forEach(server -> server.handOver(listeners));
         return next;
     }
 
@@ -152,7 +161,7 @@ public final class ApiServer implements Served {
         }
     }
 
-    private static ApiServer start(ApiHandler own, List<OpenSocket> listeners, int lineBytes, Connectors kind)
+    private static ApiServer start(ApiHandler own, List<BoundSocket> listeners, int lineBytes, Connectors kind)
             throws IOException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -165,7 +174,7 @@ public final class ApiServer implements Served {
         }
     }
 
-    private static ApiServer startInside(ApiHandler own, List<OpenSocket> listeners, int lineBytes, Connectors kind)
+    private static ApiServer startInside(ApiHandler own, List<BoundSocket> listeners, int lineBytes, Connectors kind)
             throws IOException {
         HttpApi api = own.api();
         HttpSettings settings = api.settings();
@@ -175,10 +184,10 @@ public final class ApiServer implements Served {
         server.addBean(workers);
         FirstRequestDeadline deadline =
                 new FirstRequestDeadline(settings.timeouts().readHeader());
-        SharedHandler handler = new SharedHandler(own, deadline, workers);
+        RequestDispatcher handler = new RequestDispatcher(own, deadline, workers);
         server.setRequestLog(handler);
         server.setHandler(handler);
-        server.setErrorHandler(new PlainErrors(api.name(), own::isGoing));
+        server.setErrorHandler(new PlainTextErrorHandler(api.name(), own::isStopping));
         try {
             HttpConnectionFactory factory = deadline.factory(HttpProtocols.configuration(settings, lineBytes));
             factory.setInputBufferSize(INPUT_BYTES);
@@ -216,13 +225,13 @@ public final class ApiServer implements Served {
                 .toList();
     }
 
-    private List<OpenSocket> listeners() {
+    private List<BoundSocket> listeners() {
         synchronized (listeners) {
             return List.copyOf(listeners);
         }
     }
 
-    private void passOn(List<OpenSocket> taken) {
+    private void handOver(List<BoundSocket> taken) {
         stopAccepting();
         synchronized (listeners) {
             listeners.removeAll(taken);
@@ -236,8 +245,8 @@ public final class ApiServer implements Served {
 
     /** Returns why another API cannot share addresses of this server, or null if it can. */
     @Nullable
-    String obstacle(ApiHandler coming, List<Multiaddr> addresses) {
-        return handler.obstacle(coming, addresses);
+    String conflict(ApiHandler coming, List<Multiaddr> addresses) {
+        return handler.conflict(coming, addresses);
     }
 
     /** The APIs that share addresses of this server. */
@@ -250,7 +259,7 @@ public final class ApiServer implements Served {
      * keep serving the open connections until those end.
      */
     void leave() {
-        moved = handler.guests().stream().map(SharedHandler.Guest::api).toList();
+        moved = handler.guests().stream().map(RequestDispatcher.Guest::api).toList();
         leaving = true;
         moved.forEach(ApiHandler::drain);
     }
@@ -265,14 +274,14 @@ public final class ApiServer implements Served {
     }
 
     /** Serves another API at addresses of this server until the returned registration is closed. */
-    Stay take(ApiHandler guest, List<Multiaddr> addresses) {
-        SharedHandler.Guest added = new SharedHandler.Guest(guest, addresses);
+    GuestRegistration addGuest(ApiHandler guest, List<Multiaddr> addresses) {
+        RequestDispatcher.Guest added = new RequestDispatcher.Guest(guest, addresses);
         handler.add(added);
-        return new Stay(this, added);
+        return new GuestRegistration(this, added);
     }
 
     /** The registration of a guest with a server. */
-    record Stay(ApiServer server, SharedHandler.Guest guest) implements AutoCloseable {
+    record GuestRegistration(ApiServer server, RequestDispatcher.Guest guest) implements AutoCloseable {
         /** Stops routing requests to the guest. A leaving server keeps routing them until it is closed. */
         @Override
         public void close() {
@@ -283,8 +292,8 @@ public final class ApiServer implements Served {
     }
 
     /** Whether a listener of this server may prevent binding one of the addresses. */
-    boolean isInTheWayOf(List<Multiaddr> addresses) {
-        return listeners().stream().anyMatch(listener -> listener.isInTheWayOf(addresses));
+    boolean mayConflictWith(List<Multiaddr> addresses) {
+        return listeners().stream().anyMatch(listener -> listener.mayConflictWith(addresses));
     }
 
     @Override
@@ -298,7 +307,7 @@ public final class ApiServer implements Served {
     private void closeListeners() {
         stopAccepting();
         synchronized (listeners) {
-            listeners.forEach(OpenSocket::close);
+            listeners.forEach(BoundSocket::close);
             listeners.clear();
         }
     }

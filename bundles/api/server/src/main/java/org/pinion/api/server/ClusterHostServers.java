@@ -29,6 +29,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
@@ -48,7 +49,7 @@ import org.pinion.spi.observations.OperationListener;
 public final class ClusterHostServers {
     private static final String SERVED = "restapi";
 
-    private final OpenServers servers;
+    private final ServerRegistry servers;
     private final InstantSource clock;
     private final Lane retries;
     private final Host host;
@@ -67,7 +68,7 @@ public final class ClusterHostServers {
             @Reference(target = "(pinion.host=cluster)") Host host) {
         this.clock = executors.clock();
         this.retries = executors.lane("api.server.clusterhost", 1);
-        this.servers = new OpenServers(bundles, clock, retries, retries);
+        this.servers = new ServerRegistry(bundles, clock, retries, retries);
         this.host = host;
     }
 
@@ -114,7 +115,7 @@ public final class ClusterHostServers {
     private void open(HttpApi api) {
         servers.open(
                 api,
-                before -> new OpenServers.Opened(
+                before -> new ServerRegistry.Opened(
                         ApiServer.open(new ApiHandler(api, clock, () -> listeners), host), null));
     }
 

@@ -30,7 +30,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.api.server.ApiServer.Stay;
+import org.pinion.api.server.ApiServer.GuestRegistration;
+import org.pinion.api.server.dispatch.ApiHandler;
+import org.pinion.api.server.dispatch.StoppedApis;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -49,14 +51,14 @@ import org.pinion.spi.observations.OperationListener;
 public final class HttpServers implements ProblemSource {
     private static final int MAX_CLOSING = 64;
 
-    private final OpenServers servers;
+    private final ServerRegistry servers;
     private final InstantSource clock;
     private final Workers closing;
     private final Lane retries;
     /** The bindings of the APIs that are served; guarded by the lock of {@code servers}. */
-    private final Map<HttpApi, Place> places = new IdentityHashMap<>();
+    private final Map<HttpApi, ApiBinding> bindings = new IdentityHashMap<>();
 
-    private final AbsentApis absent = new AbsentApis();
+    private final StoppedApis absent = new StoppedApis();
 
     /** Notified of every request. */
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
@@ -68,7 +70,7 @@ public final class HttpServers implements ProblemSource {
         this.clock = executors.clock();
         this.closing = executors.workers("api.server.closing", 2, MAX_CLOSING);
         this.retries = executors.lane("api.server", MAX_CLOSING);
-        this.servers = new OpenServers(bundles, clock, retries, closing);
+        this.servers = new ServerRegistry(bundles, clock, retries, closing);
     }
 
     /** Opens an API's listeners or shares those of other APIs. A failure is logged, published and retried. */
@@ -81,27 +83,27 @@ public final class HttpServers implements ProblemSource {
     public void apiChanged(HttpApi api) {
         synchronized (servers) {
             servers.reopen(api);
-            List.copyOf(places.entrySet()).stream()
-                    .filter(one -> one.getValue().isObstructed())
-                    .forEach(one -> servers.again(one.getKey()));
+            List.copyOf(bindings.entrySet()).stream()
+                    .filter(one -> one.getValue().hasConflict())
+                    .forEach(one -> servers.forceReopen(one.getKey()));
             servers.retry();
         }
     }
 
     /** Binds an API; called under the lock of {@code servers}. */
-    private OpenServers.Opened opened(HttpApi api, @Nullable Served before) throws IOException {
-        Place old = before instanceof Place place ? place : null;
+    private ServerRegistry.Opened opened(HttpApi api, @Nullable RunningServer before) throws IOException {
+        ApiBinding old = before instanceof ApiBinding place ? place : null;
         List<Multiaddr> alone = new ArrayList<>(api.settings().listen());
         Map<ApiServer, List<Multiaddr>> hosts = hosts(api, alone);
         hosts.values().forEach(alone::removeAll);
         ApiHandler guest = hosts.isEmpty() ? null : handler(api);
-        Own own = null;
+        OwnServer own = null;
         try {
             if (guest != null) {
-                refuseObstacles(guest, hosts);
+                requireNoConflict(guest, hosts);
             }
             if (guest == null || !alone.isEmpty()) {
-                own = own(api, alone, old == null ? List.of() : old.left());
+                own = own(api, alone, old == null ? List.of() : old.socketDonors());
             }
         } catch (IOException | RuntimeException e) {
             if (guest != null) {
@@ -109,17 +111,17 @@ public final class HttpServers implements ProblemSource {
             }
             throw e;
         }
-        List<Stay> stays = new ArrayList<>();
+        List<GuestRegistration> stays = new ArrayList<>();
         if (guest != null) {
-            hosts.forEach((host, addresses) -> stays.add(host.take(guest, addresses)));
+            hosts.forEach((host, addresses) -> stays.add(host.addGuest(guest, addresses)));
         }
-        Place next = new Place(own == null ? null : own.server, guest, stays);
-        places.put(api, next);
-        absent.came(api.name());
+        ApiBinding next = new ApiBinding(own == null ? null : own.server, guest, stays);
+        bindings.put(api, next);
+        absent.started(api.name());
         if (old != null) {
             moveGuests(old);
         }
-        return new OpenServers.Opened(next, own == null ? null : own.failure);
+        return new ServerRegistry.Opened(next, own == null ? null : own.failure);
     }
 
     private ApiHandler handler(HttpApi api) throws IOException {
@@ -129,7 +131,7 @@ public final class HttpServers implements ProblemSource {
     /** Returns the servers of other APIs that listen at some of the addresses, each with those addresses. */
     private Map<ApiServer, List<Multiaddr>> hosts(HttpApi api, List<Multiaddr> listen) {
         Map<ApiServer, List<Multiaddr>> hosts = new LinkedHashMap<>();
-        places.forEach((other, place) -> {
+        bindings.forEach((other, place) -> {
             ApiServer server = place.own();
             if (server != null && !other.equals(api)) {
                 List<Multiaddr> same = new ArrayList<>(server.addresses());
@@ -142,9 +144,9 @@ public final class HttpServers implements ProblemSource {
         return hosts;
     }
 
-    private static void refuseObstacles(ApiHandler guest, Map<ApiServer, List<Multiaddr>> hosts) throws IOException {
+    private static void requireNoConflict(ApiHandler guest, Map<ApiServer, List<Multiaddr>> hosts) throws IOException {
         for (Map.Entry<ApiServer, List<Multiaddr>> host : hosts.entrySet()) {
-            String obstacle = host.getKey().obstacle(guest, host.getValue());
+            String obstacle = host.getKey().conflict(guest, host.getValue());
             if (obstacle != null) {
                 throw new IOException("listen " + host.getValue().get(0) + ": " + obstacle);
             }
@@ -152,11 +154,11 @@ public final class HttpServers implements ProblemSource {
     }
 
     /** Rebinds the guests of a server that is about to close, so that they take over its sockets. */
-    private void moveGuests(Place old) {
+    private void moveGuests(ApiBinding old) {
         ApiServer server = old.own();
         if (server != null) {
             server.leave();
-            server.guests().forEach(servers::again);
+            server.guests().forEach(servers::forceReopen);
         }
     }
 
@@ -165,36 +167,36 @@ public final class HttpServers implements ProblemSource {
      *
      * @param failure why it does not match the settings; null if it does
      */
-    private record Own(ApiServer server, @Nullable String failure) {}
+    private record OwnServer(ApiServer server, @Nullable String failure) {}
 
-    private Own own(HttpApi api, List<Multiaddr> listen, List<ApiServer> before) throws IOException {
+    private OwnServer own(HttpApi api, List<Multiaddr> listen, List<ApiServer> before) throws IOException {
         try {
-            return new Own(ApiServer.open(handler(api), listen, before), null);
+            return new OwnServer(ApiServer.open(handler(api), listen, before), null);
         } catch (IOException e) {
-            if (before.stream().noneMatch(server -> server.isInTheWayOf(listen))) {
-                throw named(e, api, listen);
+            if (before.stream().noneMatch(server -> server.mayConflictWith(listen))) {
+                throw withConflictingApi(e, api, listen);
             }
             // for example, the old server holds an IPv4 address of the port that is now wanted for the IPv6 wildcard
             return inPlaceOf(before, api, listen);
         }
     }
 
-    private Own inPlaceOf(List<ApiServer> before, HttpApi api, List<Multiaddr> listen) throws IOException {
+    private OwnServer inPlaceOf(List<ApiServer> before, HttpApi api, List<Multiaddr> listen) throws IOException {
         List<Multiaddr> last =
                 before.stream().flatMap(server -> server.addresses().stream()).toList();
         before.forEach(ApiServer::drain);
         try {
-            return new Own(ApiServer.open(handler(api), listen, before), null);
+            return new OwnServer(ApiServer.open(handler(api), listen, before), null);
         } catch (IOException e) {
-            return new Own(ApiServer.open(handler(api), last, before), e.getMessage());
+            return new OwnServer(ApiServer.open(handler(api), last, before), e.getMessage());
         }
     }
 
     /** Adds to a bind failure the API that holds the port under another address, such as the wildcard. */
-    private IOException named(IOException failure, HttpApi api, List<Multiaddr> listen) {
-        for (Map.Entry<HttpApi, Place> other : places.entrySet()) {
+    private IOException withConflictingApi(IOException failure, HttpApi api, List<Multiaddr> listen) {
+        for (Map.Entry<HttpApi, ApiBinding> other : bindings.entrySet()) {
             ApiServer server = other.getValue().own();
-            if (server != null && !other.getKey().equals(api) && server.isInTheWayOf(listen)) {
+            if (server != null && !other.getKey().equals(api) && server.mayConflictWith(listen)) {
                 return new IOException(
                         failure.getMessage() + "; " + other.getKey().name() + " of this peer listens at "
                                 + server.addresses() + ", and APIs that share a port must use the same address",
@@ -207,9 +209,9 @@ public final class HttpServers implements ProblemSource {
     /** Closes an API's listeners. Open streams end with an error trailer. */
     public void removeApi(HttpApi api) {
         synchronized (servers) {
-            Place place = places.remove(api);
+            ApiBinding place = bindings.remove(api);
             if (place != null) {
-                absent.went(api, place.addresses());
+                absent.stopped(api, place.addresses());
                 moveGuests(place);
             }
             servers.close(api);

@@ -27,6 +27,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
@@ -49,7 +50,7 @@ import org.pinion.spi.observations.OperationListener;
 public final class OwnHostServers implements ProblemSource {
     private static final int MAX_RETRIES = 64;
 
-    private final OpenServers servers;
+    private final ServerRegistry servers;
     private final InstantSource clock;
     private final Lane retries;
     private final HostFactory hosts;
@@ -63,7 +64,7 @@ public final class OwnHostServers implements ProblemSource {
     public OwnHostServers(BundleContext bundles, @Reference Executors executors, @Reference HostFactory hosts) {
         this.clock = executors.clock();
         this.retries = executors.lane("api.server.ownhost", MAX_RETRIES);
-        this.servers = new OpenServers(bundles, clock, retries, retries);
+        this.servers = new ServerRegistry(bundles, clock, retries, retries);
         this.hosts = hosts;
     }
 
@@ -91,7 +92,7 @@ public final class OwnHostServers implements ProblemSource {
         servers.close(api);
     }
 
-    private record OnHost(HttpSettings.OwnHost own, ApiServer server, Host host) implements Served {
+    private record OnHost(HttpSettings.OwnHost own, ApiServer server, Host host) implements RunningServer {
         @Override
         public List<Multiaddr> addresses() {
             Multiaddr id = Multiaddr.parse("/p2p/" + host.id());
@@ -112,20 +113,20 @@ public final class OwnHostServers implements ProblemSource {
         }
     }
 
-    private OpenServers.Opened open(HttpApi api, @Nullable Served before) throws IOException {
+    private ServerRegistry.Opened open(HttpApi api, @Nullable RunningServer before) throws IOException {
         HttpSettings.OwnHost own = api.settings().ownHost().orElseThrow();
         if (!(before instanceof OnHost old)) {
-            return new OpenServers.Opened(serve(api, own), null);
+            return new ServerRegistry.Opened(serve(api, own), null);
         }
         if (own.equals(old.own)) {
-            return new OpenServers.Opened(old, null);
+            return new ServerRegistry.Opened(old, null);
         }
         // two hosts cannot share an identity or address, so the old one closes first and is restored on failure
         old.close();
         try {
-            return new OpenServers.Opened(serve(api, own), null);
+            return new ServerRegistry.Opened(serve(api, own), null);
         } catch (IOException | RuntimeException e) {
-            return new OpenServers.Opened(serve(api, old.own), e.getMessage());
+            return new ServerRegistry.Opened(serve(api, old.own), e.getMessage());
         }
     }
 

@@ -11,7 +11,13 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Listeners, routing, authentication and cross-origin rules for every {@code HttpApi}; the only bundle that knows Jetty's server. */
+/**
+ * Serves every {@code HttpApi}; this is the only bundle that uses Jetty's server. This package owns the components and
+ * the life cycle of servers: opening, sharing, replacing and draining them.
+ *
+ * <p>A request arrives through {@code transport} and {@code tls}. Then {@code dispatch} finds its API and route and
+ * checks it with {@code auth}, the route responds through {@code exchange}, and {@code requestlog} records it.
+ */
 @NullMarked
 package org.pinion.api.server;
 

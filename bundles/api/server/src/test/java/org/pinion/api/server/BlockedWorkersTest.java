@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.api.server.dispatch.RequestWorkers;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;

@@ -36,7 +36,7 @@ import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.Route;
 
 /** An API for tests of the server. */
-final class EchoApi implements HttpApi {
+public final class EchoApi implements HttpApi {
     final CountDownLatch streaming = new CountDownLatch(1);
     final CountDownLatch failed = new CountDownLatch(1);
 
@@ -45,7 +45,7 @@ final class EchoApi implements HttpApi {
 
     private volatile HttpSettings settings;
 
-    EchoApi(HttpSettings settings) {
+    public EchoApi(HttpSettings settings) {
         this.settings = settings;
     }
 
@@ -54,7 +54,7 @@ final class EchoApi implements HttpApi {
         settings = changed;
     }
 
-    static HttpSettings settings(String... listen) {
+    public static HttpSettings settings(String... listen) {
         return new HttpSettings(
                 Arrays.stream(listen).map(Multiaddr::parse).toList(),
                 Optional.empty(),
@@ -67,7 +67,7 @@ final class EchoApi implements HttpApi {
                 Optional.empty());
     }
 
-    static HttpSettings with(
+    public static HttpSettings with(
             HttpSettings base, Optional<HttpSettings.Tls> tls, Map<String, String> users, Optional<Path> log) {
         return new HttpSettings(
                 base.listen(), tls, users, base.timeouts(), base.maxHeaderBytes(), base.cors(), base.headers(), log);

@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
 /** Jetty's timers, run when the test says so. */
-final class HandDrivenTimers extends ScheduledExecutorScheduler {
+public final class HandDrivenTimers extends ScheduledExecutorScheduler {
     /** What is scheduled and not cancelled. */
-    final Deque<Runnable> tasks = new ConcurrentLinkedDeque<>();
+    public final Deque<Runnable> tasks = new ConcurrentLinkedDeque<>();
 
-    final Semaphore scheduled = new Semaphore(0);
-    final Semaphore cancelled = new Semaphore(0);
+    public final Semaphore scheduled = new Semaphore(0);
+    public final Semaphore cancelled = new Semaphore(0);
 
     @Override
     public Task schedule(Runnable task, long delay, TimeUnit unit) {

@@ -20,21 +20,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pinion.api.server.auth.CorsPolicy;
+import org.pinion.api.server.dispatch.RequestTargets;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpSettings;
 
 class RoutingTest {
     @Test
     void cleansPaths() {
-        assertThat(Paths.clean("/a/b")).isEqualTo("/a/b");
-        assertThat(Paths.clean("//a/./b//c")).isEqualTo("/a/b/c");
-        assertThat(Paths.clean("/a/../../b/")).isEqualTo("/b/");
-        assertThat(Paths.clean("/..")).isEqualTo("/");
+        assertThat(RequestTargets.clean("/a/b")).isEqualTo("/a/b");
+        assertThat(RequestTargets.clean("//a/./b//c")).isEqualTo("/a/b/c");
+        assertThat(RequestTargets.clean("/a/../../b/")).isEqualTo("/b/");
+        assertThat(RequestTargets.clean("/..")).isEqualTo("/");
     }
 
     @Test
     void decodesQueriesAsFormsAndDropsBrokenPairs() {
-        assertThat(Paths.query("a=1&a=2&b=x%20y+z&c&=e&d=%zz&&f=%C3%BC"))
+        assertThat(RequestTargets.query("a=1&a=2&b=x%20y+z&c&=e&d=%zz&&f=%C3%BC"))
                 .isEqualTo(Map.of(
                         "a",
                         List.of("1", "2"),
@@ -46,17 +48,17 @@ class RoutingTest {
                         List.of("e"),
                         "f",
                         List.of("ü")));
-        assertThat(Paths.query(null)).isEmpty();
+        assertThat(RequestTargets.query(null)).isEmpty();
     }
 
     @Test
     void encodesWhatALocationMustNotHold() {
-        assertThat(Paths.encode("/a b/ü\r\n")).isEqualTo("/a%20b/%C3%BC%0D%0A");
+        assertThat(RequestTargets.encode("/a b/ü\r\n")).isEqualTo("/a%20b/%C3%BC%0D%0A");
     }
 
     @Test
     void matchesOneOriginPatternWithAStar() {
-        Cors cors = new Cors(new HttpSettings.Cors(
+        CorsPolicy cors = new CorsPolicy(new HttpSettings.Cors(
                 List.of("https://*.Example.com"),
                 List.of("GET", "POST"),
                 List.of("X-One"),
@@ -77,14 +79,15 @@ class RoutingTest {
 
     @Test
     void letsOtherSitesChangeWhatTheRulesAllowAndNeverWithAKeptPassword() {
-        Cors cors = new Cors(new HttpSettings.Cors(
+        CorsPolicy cors = new CorsPolicy(new HttpSettings.Cors(
                 List.of("https://a.example"), List.of("POST"), List.of(), List.of(), false, Duration.ZERO));
-        assertThat(cors.obstacle(post("https://a.example", ""))).isNull();
-        assertThat(cors.obstacle(post("https://b.example", ""))).contains("https://b.example");
-        assertThat(cors.obstacle(post("https://a.example", "Basic bWU6eA=="))).isNotNull();
-        Cors trusting = new Cors(new HttpSettings.Cors(
+        assertThat(cors.crossSiteRefusal(post("https://a.example", ""))).isNull();
+        assertThat(cors.crossSiteRefusal(post("https://b.example", ""))).contains("https://b.example");
+        assertThat(cors.crossSiteRefusal(post("https://a.example", "Basic bWU6eA==")))
+                .isNotNull();
+        CorsPolicy trusting = new CorsPolicy(new HttpSettings.Cors(
                 List.of("https://a.example"), List.of("POST"), List.of(), List.of(), true, Duration.ZERO));
-        assertThat(trusting.obstacle(post("https://a.example", "Basic bWU6eA==")))
+        assertThat(trusting.crossSiteRefusal(post("https://a.example", "Basic bWU6eA==")))
                 .isNull();
     }
 
@@ -95,7 +98,7 @@ class RoutingTest {
         return new Exchange.Request("POST", "/", Map.of(), Map.of(), headers, "/", "127.0.0.1");
     }
 
-    private static List<String> preflight(Cors cors, String origin, String method, String headers) {
+    private static List<String> preflight(CorsPolicy cors, String origin, String method, String headers) {
         List<String> answer = new ArrayList<>();
         Exchange.Request request = new Exchange.Request(
                 "OPTIONS",

@@ -256,7 +256,8 @@ class SharedAddressTest {
         Named other = new Named("other", at(address), "GET /pins/all");
         refuses(
                 other,
-                "listen " + address + ": rest listens there and serves GET /pins/{cid} and GET /pins/all, as other does");
+                "listen " + address
+                        + ": rest listens there and serves GET /pins/{cid} and GET /pins/all, as other does");
         servers.removeApi(other);
         refuses(
                 new Named("closed", withUser(at(address)), "GET /closed"),

@@ -49,19 +49,19 @@ import org.pinion.spi.http.HttpSettings;
  * @param keys of the certificate
  * @param certificate signed by its issuer
  */
-record TestCertificate(KeyPair keys, X509Certificate certificate) {
+public record TestCertificate(KeyPair keys, X509Certificate certificate) {
     private static final GeneralNames NAMES = new GeneralNames(new GeneralName[] {
         new GeneralName(GeneralName.dNSName, "localhost"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
     });
 
     /** One that signs itself; {@code algorithm} is RSA, EC or Ed25519. */
-    static TestCertificate of(String name, String algorithm) throws GeneralSecurityException {
+    public static TestCertificate of(String name, String algorithm) throws GeneralSecurityException {
         KeyPair keys = keys(algorithm);
         return new TestCertificate(keys, sign(name, keys, name, keys));
     }
 
     /** One that this one signs. */
-    TestCertificate issue(String name) throws GeneralSecurityException {
+    public TestCertificate issue(String name) throws GeneralSecurityException {
         KeyPair next = keys(keys.getPublic().getAlgorithm());
         String issuer = certificate.getSubjectX500Principal().getName().substring("CN=".length());
         return new TestCertificate(next, sign(name, next, issuer, keys));
@@ -101,17 +101,17 @@ record TestCertificate(KeyPair keys, X509Certificate certificate) {
     }
 
     /** The certificate as PEM. */
-    String certificatePem() throws IOException {
+    public String certificatePem() throws IOException {
         return pem(certificate);
     }
 
     /** The key as PKCS#8. */
-    String keyPem() throws IOException {
+    public String keyPem() throws IOException {
         return pem(new JcaPKCS8Generator(keys.getPrivate(), null));
     }
 
     /** The key in the form that its algorithm had before PKCS#8: PKCS#1 or SEC1. */
-    String oldKeyPem() throws IOException {
+    public String oldKeyPem() throws IOException {
         if (keys.getPrivate() instanceof ECPrivateKey ec) {
             byte[] point = SubjectPublicKeyInfo.getInstance(keys.getPublic().getEncoded())
                     .getPublicKeyData()
@@ -126,7 +126,7 @@ record TestCertificate(KeyPair keys, X509Certificate certificate) {
     }
 
     /** As PEM, in the form that OpenSSL has for this kind of object. */
-    static String pem(Object object) throws IOException {
+    public static String pem(Object object) throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter out = new JcaPEMWriter(text)) {
             out.writeObject(object);
@@ -135,7 +135,7 @@ record TestCertificate(KeyPair keys, X509Certificate certificate) {
     }
 
     /** Writes both into a folder. */
-    HttpSettings.Tls write(Path folder) throws IOException {
+    public HttpSettings.Tls write(Path folder) throws IOException {
         return new HttpSettings.Tls(
                 Files.writeString(folder.resolve("cert.pem"), certificatePem()),
                 Files.writeString(folder.resolve("key.pem"), keyPem()));

@@ -29,6 +29,22 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
+import org.pinion.ipfsconnector.embedded.blockstore.EmptyDirectory;
+import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
+import org.pinion.ipfsconnector.embedded.blockstore.MarkFilter;
+import org.pinion.ipfsconnector.embedded.gc.GarbageCollector;
+import org.pinion.ipfsconnector.embedded.gc.NotifyingGarbageRun;
+import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
+import org.pinion.ipfsconnector.embedded.network.NetworkReader;
+import org.pinion.ipfsconnector.embedded.network.Peering;
+import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
+import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
+import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
+import org.pinion.ipfsconnector.embedded.repo.RepairScheduler;
+import org.pinion.ipfsconnector.embedded.routing.DhtRecordRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -107,13 +123,12 @@ public final class EmbeddedIpfs
                 ProblemSource,
                 ReachSource,
                 FigureSource {
-    
 
     /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
-    private static final Duration UNREACHABLE_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration UNREACHABLE_GRACE = Duration.ofMinutes(5);
 
     /** How long a garbage collection waits for a damaged block whose links it needs. */
-    private static final Duration COLLECTOR_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration GC_FETCH_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int PIN_THREADS = 64;
     private static final int WAITING_PINS = 100_000;
@@ -124,15 +139,15 @@ public final class EmbeddedIpfs
     private final EmbeddedSettings settings;
     private final InformerTicks ticks;
     private final Executors executors;
-    private final Network network;
+    private final IpfsNetwork network;
     private final LastingProblem unreachable;
     private final Workers pinners;
     private final Workers putters;
     private final Workers readers;
     private final Peering peering;
-    private final Routes routes;
+    private final NodeRoutingService routes;
     private final Parts parts;
-    private final Storages storages;
+    private final CurrentRepo repos;
     private final RepairScheduler repairs;
     private volatile boolean isOpen;
     private final BlockCounts counts = new BlockCounts();
@@ -154,12 +169,13 @@ public final class EmbeddedIpfs
         this.settings = EmbeddedSettings.of(properties);
         this.executors = executors;
         parts = new Parts(context);
-        storages = new Storages(parts.of(Datastore.class), this::open);
+        repos = new CurrentRepo(parts.of(Datastore.class), this::open);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
         try {
-            network = Network.open(settings.network(),
+            network = IpfsNetwork.open(
+                    settings.network(),
                     folder.own().resolve("ipfs").resolve("key"),
-                    new Network.Parts(
+                    new IpfsNetwork.Parts(
                             hosts,
                             exchanges,
                             DhtRecordRows.routings(routings, settings.routing(), this::datastoreOrNull),
@@ -169,14 +185,14 @@ public final class EmbeddedIpfs
             parts.close();
             throw e;
         }
-        unreachable = new LastingProblem("ipfs-unreachable", UNREACHABLE_PATIENCE, executors);
+        unreachable = new LastingProblem("ipfs-unreachable", UNREACHABLE_GRACE, executors);
         pinners = executors.workers("ipfsconnector.embedded.pin", PIN_THREADS, WAITING_PINS);
         // no queue, because adds that wait for each other at several peers would deadlock
         putters = executors.workers("ipfsconnector.embedded.put", PUT_THREADS, 0);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
         peering = new Peering(network, executors.lane("ipfsconnector.embedded.peering", 1024));
-        routes = new Routes(network.routing(), settings.announcements(), this::storageOrNull, executors);
-        repairs = new RepairScheduler(this::storageOrNull, parts.of(PinTracker.class), executors);
+        routes = new NodeRoutingService(network.routing(), settings.announcements(), this::repoOrNull, executors);
+        repairs = new RepairScheduler(this::repoOrNull, parts.of(PinTracker.class), executors);
         isOpen = true;
         network.connect(settings.neighbours());
         peering.keep(settings.peers());
@@ -185,7 +201,7 @@ public final class EmbeddedIpfs
     /** Stops running pins and closes the host. */
     @Deactivate
     void close() {
-        storages.close();
+        repos.close();
         repairs.close();
         pinners.close();
         putters.close();
@@ -196,25 +212,33 @@ public final class EmbeddedIpfs
         parts.close();
     }
 
-    private Storage open(Datastore datastore) {
-        Damage damage = new Damage(datastore, executors.clock(), repairs);
-        Storage storage = Storage.open(datastore, damage, settings.storageMaxBytes(), settings.pinTimeout(), executors, network, ticks, routes.announcements());
+    private NodeRepo open(Datastore datastore) {
+        DamageRegistry damage = new DamageRegistry(datastore, executors.clock(), repairs);
+        NodeRepo storage = NodeRepo.open(
+                datastore,
+                damage,
+                settings.storageMaxBytes(),
+                settings.pinTimeout(),
+                executors,
+                network,
+                ticks,
+                routes.provider());
         repairs.resume();
         return storage;
     }
 
     /** Null until the constructor has finished, because background tasks may ask earlier. */
-    private @Nullable Storage storageOrNull() {
-        return isOpen ? storages.now() : null;
+    private @Nullable NodeRepo repoOrNull() {
+        return isOpen ? repos.now() : null;
     }
 
     private @Nullable Datastore datastoreOrNull() {
-Storage current = storageOrNull();
-return current == null ? null : current.datastore();
-}
+        NodeRepo current = repoOrNull();
+        return current == null ? null : current.datastore();
+    }
 
-private @Nullable Blockstore blocksOrNull() {
-        Storage current = storageOrNull();
+    private @Nullable Blockstore blocksOrNull() {
+        NodeRepo current = repoOrNull();
         return current == null ? null : current.blocks();
     }
 
@@ -229,8 +253,8 @@ private @Nullable Blockstore blocksOrNull() {
         CompletableFuture<Void> walk = new CompletableFuture<>();
         // cancels a pin that is still queued
         result.whenComplete((none, failure) -> walk.cancel(false));
-        pinners.call(Network.BUSY, walk, () -> {
-                    storages.get().pinner().pin(pin, result);
+        pinners.call(IpfsNetwork.BUSY, walk, () -> {
+                    repos.get().pinner().pin(pin, result);
                     return null;
                 })
                 .whenComplete((none, failure) -> {
@@ -243,7 +267,7 @@ private @Nullable Blockstore blocksOrNull() {
 
     @Override
     public Duration waits(Cid cid) {
-        Storage current = storages.now();
+        NodeRepo current = repos.now();
         return current == null ? Duration.ZERO : current.pinner().waits(cid);
     }
 
@@ -266,23 +290,23 @@ private @Nullable Blockstore blocksOrNull() {
 
     @Override
     public CompletableFuture<IpfsPinStatus> pinStatus(Pin pin) {
-        return storages.call(storage -> CallerWaits.<IpfsPinStatus>call(
-                        readers, Network.BUSY, () -> storage.health().status(pin.cid(), pin.maxDepth())))
+        return repos.call(storage -> CallerWaits.<IpfsPinStatus>call(
+                        readers, IpfsNetwork.BUSY, () -> storage.health().status(pin.cid(), pin.maxDepth())))
                 .toCompletableFuture();
     }
 
     @Override
     public Cursor<IpfsPin> pins(Set<IpfsPinStatus> kinds) {
-        return storages.get().health().list(kinds);
+        return repos.get().health().list(kinds);
     }
 
     @Override
     public CompletableFuture<Void> putBlocks(Cursor<Block> blocks) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        putters.call(Network.BUSY, result, () -> {
+        putters.call(IpfsNetwork.BUSY, result, () -> {
             try (Cursor<Block> counted = counts.count(blocks)) {
                 ticks.tick();
-                BlockWriter.write(counted, storages.get().blocks(), result::isDone);
+                BlockWriter.write(counted, repos.get().blocks(), result::isDone);
             }
             return null;
         });
@@ -295,7 +319,7 @@ private @Nullable Blockstore blocksOrNull() {
 
     @Override
     public CompletableFuture<byte[]> getBlock(Cid cid) {
-        return storages.call(storage -> network.fetch(cid, storage.blocks(), settings.pinTimeout(), readers))
+        return repos.call(storage -> network.fetch(cid, storage.blocks(), settings.pinTimeout(), readers))
                 .toCompletableFuture();
     }
 
@@ -314,7 +338,7 @@ private @Nullable Blockstore blocksOrNull() {
         List<Problem> all = new ArrayList<>(
                 unreachable.look(reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
         all.addAll(routes.problems());
-        Storage storage = storageOrNull();
+        NodeRepo storage = repoOrNull();
         if (storage != null) {
             all.addAll(storage.blocks().problems());
             all.addAll(storage.health().problems());
@@ -334,18 +358,18 @@ private @Nullable Blockstore blocksOrNull() {
 
     @Override
     public Cursor<RepoGc.Removed> collectGarbage() {
-        return new ToldCollection(collector(), ticks);
+        return new NotifyingGarbageRun(collector(), ticks);
     }
 
-    private Collector collector() {
-        Storage current = storages.get();
+    private GarbageCollector collector() {
+        NodeRepo current = repos.get();
         Duration patience =
-                settings.pinTimeout().compareTo(COLLECTOR_PATIENCE) < 0 ? settings.pinTimeout() : COLLECTOR_PATIENCE;
-        return new Collector(
+                settings.pinTimeout().compareTo(GC_FETCH_TIMEOUT) < 0 ? settings.pinTimeout() : GC_FETCH_TIMEOUT;
+        return new GarbageCollector(
                 current.blocks(),
                 current.health(),
                 new NetworkReader(current.blocks(), network, patience)::get,
-                new Collector.Limits(executors::nanoTime, settings.gcTimeout(), MarkFilter.MAX_BITS));
+                new GarbageCollector.Limits(executors::nanoTime, settings.gcTimeout(), MarkFilter.MAX_BITS));
     }
 
     @Override
@@ -365,34 +389,34 @@ private @Nullable Blockstore blocksOrNull() {
 
     @Override
     public CompletableFuture<Cid> resolve(String path) {
-        return read(
-                storage -> Paths.resolve(path, new NetworkReader(storage.blocks(), network, settings.pinTimeout())));
+        return read(storage ->
+                PathResolver.resolve(path, new NetworkReader(storage.blocks(), network, settings.pinTimeout())));
     }
 
     /** Waits for the datastore without occupying one of the few reader threads. */
-    private <T> CompletableFuture<T> read(Function<Storage, T> task) {
-        return storages.call(storage -> readers.call(Network.BUSY, () -> task.apply(storage)))
+    private <T> CompletableFuture<T> read(Function<NodeRepo, T> task) {
+        return repos.call(storage -> readers.call(IpfsNetwork.BUSY, () -> task.apply(storage)))
                 .toCompletableFuture();
     }
 
     @Override
     public byte @Nullable [] get(Cid cid) {
-        return storages.get().blocks().get(cid);
+        return repos.get().blocks().get(cid);
     }
 
     @Override
     public boolean contains(Cid cid) {
-        return storages.get().blocks().contains(cid);
+        return repos.get().blocks().contains(cid);
     }
 
     @Override
     public void put(Iterable<Block> blocks, Keep keep) {
-        storages.get().blocks().put(blocks, keep instanceof Kept kept ? kept : null);
+        repos.get().blocks().put(blocks, keep instanceof HeldBlocks kept ? kept : null);
     }
 
     @Override
     public void remove(Cid cid) {
-        try (Collector collector = collector()) {
+        try (GarbageCollector collector = collector()) {
             boolean removed = collector.removeOnly(cid);
             if (!removed && contains(cid) && !isUnstoredEmptyDirectory(cid)) {
                 throw new ClusterException(
@@ -402,47 +426,47 @@ private @Nullable Blockstore blocksOrNull() {
     }
 
     private boolean isUnstoredEmptyDirectory(Cid cid) {
-        return EmptyDirectory.is(cid) && storages.get().blocks().entry(cid.multihash()) == null;
+        return EmptyDirectory.is(cid) && repos.get().blocks().entry(cid.multihash()) == null;
     }
 
     @Override
     public Cursor<Cid> list() {
-        return storages.get().blocks().list();
+        return repos.get().blocks().list();
     }
 
     @Override
     public Keep keep() {
-        return storages.get().blocks().holds().keep();
+        return repos.get().blocks().holds().open();
     }
 
     @Override
     public long count() {
-        return storages.get().blocks().count();
+        return repos.get().blocks().count();
     }
 
     @Override
     public IpfsPinStatus recordedStatus(Cid root) {
-        return storages.get().recordedStatus(root);
+        return repos.get().recordedStatus(root);
     }
 
     @Override
     public void verifyBlocks(Report report) throws IOException {
-        storages.get().verifier().verifyBlocks(report);
+        repos.get().verifier().verifyBlocks(report);
     }
 
     @Override
     public void verifyPins(Report report) throws IOException {
-        storages.get().verifier().verifyPins(report);
+        repos.get().verifier().verifyPins(report);
     }
 
     @Override
     public String pinName(Cid root) {
-        return storages.get().pins().name(root);
+        return repos.get().pins().name(root);
     }
 
     @Override
     public void namePin(Cid root, String name) {
-        storages.get().pins().rename(root, name);
+        repos.get().pins().rename(root, name);
     }
 
     @Override

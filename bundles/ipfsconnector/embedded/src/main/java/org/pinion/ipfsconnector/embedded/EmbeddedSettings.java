@@ -16,6 +16,9 @@ package org.pinion.ipfsconnector.embedded;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
+import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
+import org.pinion.ipfsconnector.embedded.providing.ProvideScheduler;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.ByteSize;
@@ -50,7 +53,7 @@ record EmbeddedSettings(
         long informerTriggerInterval,
         boolean unpinDisable,
         RoutingChoice routing,
-        Announcements.Plan announcements,
+        ProvideScheduler.Plan announcements,
         boolean portMapping) {
     EmbeddedSettings {
         listen = List.copyOf(listen);
@@ -59,11 +62,11 @@ record EmbeddedSettings(
         peers = List.copyOf(peers);
     }
 
-    Network.Options network() {
-return new Network.Options(listen, announce, routing, portMapping);
-}
+    IpfsNetwork.Options network() {
+        return new IpfsNetwork.Options(listen, announce, routing, portMapping);
+    }
 
-/** Reads the component's properties. */
+    /** Reads the component's properties. */
     static EmbeddedSettings of(Map<String, Object> properties) {
         SectionValues section = SectionValues.of(properties);
         return new EmbeddedSettings(
@@ -82,8 +85,8 @@ return new Network.Options(listen, announce, routing, portMapping);
                         section.addresses("routing_bootstrap"),
                         section.texts("routing_endpoints"),
                         section.flag("http_retrieval")),
-                new Announcements.Plan(
-                        AnnouncedRows.Strategy.of(section.text("provide_strategy")),
+                new ProvideScheduler.Plan(
+                        ProvideRows.Strategy.of(section.text("provide_strategy")),
                         section.duration("provide_interval")),
                 section.flag("port_mapping"));
     }

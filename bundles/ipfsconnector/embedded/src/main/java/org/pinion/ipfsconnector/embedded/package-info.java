@@ -11,7 +11,13 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** An IPFS node inside the peer: blocks, pins, garbage collection, and exchange with other nodes over its own host. */
+/**
+ * An IPFS node inside the peer. This package owns the component and its settings, and wires the sub-packages.
+ *
+ * <p>Storage is {@code rows}, {@code blockstore}, {@code pinstore} and {@code gc}. Networking is {@code routing},
+ * {@code peers}, {@code retrieval} and {@code network}. On top of these are {@code providing} and {@code pinning}, and
+ * {@code repo} ties them to the current datastore.
+ */
 @NullMarked
 package org.pinion.ipfsconnector.embedded;
 

@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
+import org.pinion.ipfsconnector.embedded.providing.ProvideScheduler;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.ByteSize;
@@ -64,7 +66,7 @@ class EmbeddedSettingsTest {
                                 List.of(Multiaddr.parse("/dnsaddr/example.com/p2p/" + PEER)),
                                 List.of(URI.create("https://example.com")),
                                 true),
-                        new Announcements.Plan(AnnouncedRows.Strategy.ROOTS, Duration.ofHours(11)),
+                        new ProvideScheduler.Plan(ProvideRows.Strategy.ROOTS, Duration.ofHours(11)),
                         true));
     }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.ForwardingDatastore;
@@ -27,11 +28,11 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /** A datastore in memory whose rows can be corrupted, as the contract of {@link CorruptDataException} describes. */
-final class FaultyStore extends ForwardingDatastore {
+public final class FaultyStore extends ForwardingDatastore {
     final AtomicInteger writes = new AtomicInteger();
-    final AtomicInteger syncs = new AtomicInteger();
+    public final AtomicInteger syncs = new AtomicInteger();
     /** Sees every batch first, and may refuse it. */
-    volatile Consumer<WriteBatch> beforeWrite = batch -> {};
+    public volatile Consumer<WriteBatch> beforeWrite = batch -> {};
 
     private final Set<List<Object>> corrupt = ConcurrentHashMap.newKeySet();
 
@@ -42,7 +43,7 @@ final class FaultyStore extends ForwardingDatastore {
         BYTES_MISSING
     }
 
-    FaultyStore() {
+    public FaultyStore() {
         super(new MemoryStore());
     }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipfsconnector.embedded.peers.PreferredPeers;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -82,13 +83,13 @@ class FetchTest {
     @Test
     void noMoreMembersAreDialledThanAreKept() throws Exception {
         List<Multiaddr> members = new ArrayList<>();
-        for (int i = 0; i < NamedPeers.MAX_MEMBERS + 50; i++) {
+        for (int i = 0; i < PreferredPeers.MAX_MEMBERS + 50; i++) {
             Host member = network.open(HostSettings.of(PrivateKey.generate(KeyType.ED25519)));
             members.add(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + (1000 + i)).withPeerId(member.id()));
         }
         try (TestNode node = node("one")) {
             node.ipfs.connect(members).join();
-            assertThat(node.ipfs.swarmPeers().join()).hasSize(NamedPeers.MAX_MEMBERS);
+            assertThat(node.ipfs.swarmPeers().join()).hasSize(PreferredPeers.MAX_MEMBERS);
         }
     }
 }

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
@@ -104,7 +105,7 @@ class LargeAddTest {
         store.refusesUnlogged = true;
         assertThatThrownBy(() -> blocks.putUnlogged(file, null)).hasMessage("disk full");
         assertThat(file).noneMatch(block -> blocks.contains(block.cid()));
-        blocks.settle();
+        blocks.syncUnlogged();
         assertThat(blocks.count()).isZero();
 
         store.refusesUnlogged = false;

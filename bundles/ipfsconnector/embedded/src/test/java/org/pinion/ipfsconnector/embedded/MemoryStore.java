@@ -27,21 +27,21 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /** A datastore in memory. */
-final class MemoryStore implements Datastore {
+public final class MemoryStore implements Datastore {
     private final Map<Space, TreeMap<byte[], byte[]>> spaces = new EnumMap<>(Space.class);
 
     private final List<WriteBatch.Change> unlogged = new ArrayList<>();
 
     volatile boolean refusesUnlogged;
 
-    MemoryStore() {
+    public MemoryStore() {
         for (Space space : Space.values()) {
             spaces.put(space, new TreeMap<>(Arrays::compareUnsigned));
         }
     }
 
     /** Rows whose keys start with that letter. */
-    synchronized long rows(char prefix) {
+    public synchronized long rows(char prefix) {
         return spaces.get(Space.NODE).keySet().stream()
                 .filter(key -> key[0] == prefix)
                 .count();
@@ -93,7 +93,7 @@ final class MemoryStore implements Datastore {
     }
 
     /** What a crash leaves when the system goes on. */
-    synchronized void crash() {
+    public synchronized void crash() {
         unlogged.forEach(change -> spaces.get(change.space()).remove(change.key()));
         unlogged.clear();
     }

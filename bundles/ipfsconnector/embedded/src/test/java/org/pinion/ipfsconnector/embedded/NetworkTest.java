@@ -41,6 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.TestSection;
 import org.pinion.exec.ExecutorsComponent;
+import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
+import org.pinion.ipfsconnector.embedded.network.Peering;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -87,7 +89,7 @@ class NetworkTest {
         return ServiceLoader.load(type).findFirst().orElseThrow();
     }
 
-    private Network network() throws IOException {
+    private IpfsNetwork network() throws IOException {
         HttpServer router = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(router, "providers", "Providers", providers);
         serve(router, "peers", "Peers", locations);
@@ -104,10 +106,11 @@ class NetworkTest {
             nodeHosts.add(host);
             return host;
         };
-        Network network = Network.open(
-                EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section)).network(),
+        IpfsNetwork network = IpfsNetwork.open(
+                EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section))
+                        .network(),
                 folder.resolve("key"),
-                new Network.Parts(hosts, load(BlockExchanges.class), load(Routings.class), executors),
+                new IpfsNetwork.Parts(hosts, load(BlockExchanges.class), load(Routings.class), executors),
                 () -> null);
         opened.push(network);
         return network;
@@ -164,7 +167,7 @@ class NetworkTest {
     }
 
     /** Closes every connection that may be closed, but for a new one. */
-    private PeerId trim(Network network) throws IOException {
+    private PeerId trim(IpfsNetwork network) throws IOException {
         nodeHosts.get(0).limit(ConnectionLimits.DEFAULT.withWater(0, 1, Duration.ZERO), DEADLINE);
         Host newest = host();
         network.reach(newest.id(), newest.listenAddresses()).join();
@@ -173,7 +176,7 @@ class NetworkTest {
 
     @Test
     void membersPeeringsAndTheOriginsOfRunningPinsAreNotTrimmed() throws Exception {
-        Network network = network();
+        IpfsNetwork network = network();
         Host member = host();
         Host origin = host();
         Host peer = host();
@@ -196,7 +199,7 @@ class NetworkTest {
 
     @Test
     void membersPeeringsAndOriginsThatMovedAreLookedUp() throws Exception {
-        Network network = network();
+        IpfsNetwork network = network();
         List<Host> moved = List.of(host(), host(), host());
         moved.forEach(host -> locations.add(address(host)));
         Peering peering = new Peering(network, executors.lane("peering", 16));
@@ -212,7 +215,7 @@ class NetworkTest {
 
     @Test
     void aProviderThatMovedIsLookedUpDuringItsDialBackoff() throws Exception {
-        Network network = network();
+        IpfsNetwork network = network();
         Host holder = holder();
         assertThat(network.reach(holder.id(), List.of(REFUSING))).failsWithin(DEADLINE);
         providers.add(REFUSING.withPeerId(holder.id()));
@@ -223,7 +226,7 @@ class NetworkTest {
 
     @Test
     void aHundredSilentProvidersDoNotHoldUpTheLivingOne() throws Exception {
-        Network network = network();
+        IpfsNetwork network = network();
         // only a search that does not wait for the silent ones can end within the deadline
         nodeHosts.get(0).limit(new ConnectionLimits(32, 96, DEADLINE, 8, 64, 512), DEADLINE.multipliedBy(2));
         ServerSocket silent = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
@@ -240,7 +243,7 @@ class NetworkTest {
 
     @Test
     void providersThatConnectButDoNotDeliverDoNotEndTheSearchForGood() throws Exception {
-        Network network = network();
+        IpfsNetwork network = network();
         for (int i = 0; i < 45; i++) {
             providers.add(address(host()));
         }

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.ipfsconnector.embedded.FaultyStore.Fault;
+import org.pinion.ipfsconnector.embedded.repo.StoppedNodeCheck;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.unixfs.ImportOptions;

@@ -46,7 +46,7 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamHandler;
 
 /** A network in memory: hosts find each other by peer id, exchanges look into the stores of connected hosts. */
-final class TestNetwork implements HostFactory, BlockExchanges {
+public final class TestNetwork implements HostFactory, BlockExchanges {
     private final Map<PeerId, TestHost> hosts = new ConcurrentHashMap<>();
     /** Most gets that were open at once, of all exchanges. */
     final AtomicInteger mostWanted = new AtomicInteger();

@@ -35,17 +35,17 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 
 /** A node on a network in memory. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
     final Datastore store;
     final TestServices services = new TestServices();
-    final EmbeddedIpfs ipfs;
+    public final EmbeddedIpfs ipfs;
     private final ExecutorsComponent executors = new ExecutorsComponent();
 
     TestNode(TestNetwork network, Path folder, Map<String, Object> section) {
         this(network, folder, section, new MemoryStore());
     }
 
-    TestNode(TestNetwork network, Path folder, Map<String, Object> section, Datastore store) {
+    public TestNode(TestNetwork network, Path folder, Map<String, Object> section, Datastore store) {
         this.store = store;
         Map<String, Object> properties = TestSection.of("ipfs_connector.embedded", section);
         if (!section.containsKey("listen.multiaddresses")) {
@@ -88,20 +88,20 @@ final class TestNode implements AutoCloseable {
     }
 
     /** Small chunks and few links make deep DAGs of small files. */
-    static List<Block> deepFile(int seed, int bytes) throws Exception {
+    public static List<Block> deepFile(int seed, int bytes) throws Exception {
         return file(seed, bytes, ImportOptions.DEFAULT.withChunker("size-100").withMaxLinks(3));
     }
 
-    Cid put(List<Block> blocks) {
+    public Cid put(List<Block> blocks) {
         ipfs.putBlocks(Cursor.of(blocks)).join();
         return blocks.get(blocks.size() - 1).cid();
     }
 
-    void pin(Cid cid) {
+    public void pin(Cid cid) {
         ipfs.pin(recursive(cid)).join();
     }
 
-    List<Cid> collect() {
+    public List<Cid> collect() {
         List<Cid> removed = new ArrayList<>();
         try (var garbage = ipfs.collectGarbage()) {
             for (var one = garbage.next(); one != null; one = garbage.next()) {
@@ -111,7 +111,7 @@ final class TestNode implements AutoCloseable {
         return removed;
     }
 
-    boolean hasAll(List<Block> blocks) {
+    public boolean hasAll(List<Block> blocks) {
         return blocks.stream().allMatch(block -> ipfs.contains(block.cid()));
     }
 
@@ -119,7 +119,7 @@ final class TestNode implements AutoCloseable {
         return Pin.of(cid, PinOptions.NONE);
     }
 
-    static Pin direct(Cid cid) {
+    public static Pin direct(Cid cid) {
         return Pin.of(cid, PinOptions.builder().mode(PinMode.DIRECT).build());
     }
 

@@ -17,33 +17,40 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
+import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
+import org.pinion.ipfsconnector.embedded.gc.GarbageCollector;
+import org.pinion.ipfsconnector.embedded.pinstore.PinHealth;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 
 /** The storage classes of a node without its network. */
-final class TestStores {
+public final class TestStores {
     private TestStores() {}
 
-    static Blockstore blocks(Datastore store, LongSupplier nanoTime) {
+    public static Blockstore blocks(Datastore store, LongSupplier nanoTime) {
         InstantSource clock = InstantSource.system();
-        Damage damage = new Damage(store, clock, Damage.Listener.NONE);
+        DamageRegistry damage = new DamageRegistry(store, clock, DamageRegistry.Listener.NONE);
         return new Blockstore(store, new StorageLimit(Long.MAX_VALUE, clock), damage, nanoTime, cid -> {});
     }
 
-    static PinHealth health(Blockstore blocks, Pins pins) {
+    public static PinHealth health(Blockstore blocks, PinStore pins) {
         return new PinHealth(blocks, pins, InstantSource.system());
     }
 
     /** Collects garbage with so much memory for marks; returns the number of results. */
-    static long collect(Blockstore blocks, long markBits) {
+    public static long collect(Blockstore blocks, long markBits) {
         Function<Cid, byte[]> nobody = cid -> {
             throw new ClusterException(ErrorCode.TIMEOUT, "nobody has " + cid);
         };
-        Collector.Limits limits = new Collector.Limits(System::nanoTime, Duration.ofMinutes(1), markBits);
+        GarbageCollector.Limits limits = new GarbageCollector.Limits(System::nanoTime, Duration.ofMinutes(1), markBits);
         long removed = 0;
-        try (Collector garbage = new Collector(blocks, health(blocks, new Pins(blocks.datastore())), nobody, limits)) {
+        try (GarbageCollector garbage =
+                new GarbageCollector(blocks, health(blocks, new PinStore(blocks.datastore())), nobody, limits)) {
             while (garbage.next() != null) {
                 removed++;
             }

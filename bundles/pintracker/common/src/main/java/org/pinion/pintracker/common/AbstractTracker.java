@@ -31,6 +31,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.share.ShareLimiter;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
@@ -97,12 +98,12 @@ public abstract class AbstractTracker
 
     private final Logger log;
     private final TrackRows rows;
-    private final Self self;
+    private final LocalIdentity self;
     private final Workers workers;
-    private final Engine engine;
-    private final CatchUp catchUp;
-    private final Statuses statuses;
-    private final Share share;
+    private final TrackerEngine engine;
+    private final PinsetCatchUp catchUp;
+    private final StatusReader statuses;
+    private final ShareLimiter share;
     private final List<StatusListener> listeners = new CopyOnWriteArrayList<>();
     private final Parts parts;
     private final Part<ClusterConfig> config;
@@ -140,39 +141,44 @@ public abstract class AbstractTracker
         store = parts.of(Datastore.class);
         InstantSource clock = executors.clock();
         rows = kind.rows.apply(store);
-        self = new Self(secrets.peerId(), this::peername);
+        self = new LocalIdentity(secrets.peerId(), this::peername);
         workers = executors.workers(kind.name, WORKERS, MAX_CALLS);
-        engine = new Engine(
+        engine = new TrackerEngine(
                 executors,
                 kind.settings,
-                new Engine.Means(
+                new TrackerEngine.Dependencies(
                         kind.name,
                         rows,
-                        self.duty(),
+                        self.assignment(),
                         state,
                         ipfs,
                         store,
                         parts.of(ReplicaCheck.class),
                         this::missedChanges,
-                        this::untoldChanges,
-                        this::tell));
-        catchUp = new CatchUp(new CatchUp.Means(
+                        this::unnotifiedChanges,
+                        this::notifyListeners));
+        catchUp = new PinsetCatchUp(new PinsetCatchUp.Dependencies(
                 kind.name, clock, workers, engine, rows, self, kind.missing, this::missedChanges));
-        statuses = new Statuses(new Statuses.Means(clock, engine, catchUp, rows, self, state::get, ipfs::now));
-        share = new Share(new Share.Means(
+        statuses = new StatusReader(
+                new StatusReader.Dependencies(clock, engine, catchUp, rows, self, state::get, ipfs::now));
+        share = new ShareLimiter(new ShareLimiter.Dependencies(
                 log,
                 engine.lane(),
-                self.duty(), this::pinnedAfter, this::pinned, store, parts.of(IpfsBlocks.class),
+                self.assignment(),
+                this::pinnedAfter,
+                this::pinned,
+                store,
+                parts.of(IpfsBlocks.class),
                 this::pins,
                 () -> engine.operations().queuedPins() == 0,
-                this::untoldChanges));
+                this::unnotifiedChanges));
         ipfs.listen(this::nodeChanged);
         config.listen(this::shareChanged);
-        state.listen(this::began);
+        state.listen(this::serviceChanged);
         store.listen(this::storeChanged);
         storeChanged();
         nodeChanged();
-        engine.later(SETTLED, this::untoldChanges);
+        engine.later(SETTLED, this::unnotifiedChanges);
     }
 
     /** Applies changed settings without a restart. */
@@ -182,7 +188,7 @@ public abstract class AbstractTracker
 
     /** Cancels all operations. A successor resumes them from the pin set and the rows. */
     public final void stop() {
-        engine.ending();
+        engine.beginClose();
         workers.close();
         engine.close();
         parts.close();
@@ -205,12 +211,12 @@ public abstract class AbstractTracker
             cardinality = ReferenceCardinality.MULTIPLE,
             unbind = "removeOperationListener")
     public final void addOperationListener(OperationListener came) {
-        engine.heard().add(came);
+        engine.observer().add(came);
     }
 
     /** Unbinds a listener for operations on the IPFS node. */
     public final void removeOperationListener(OperationListener gone) {
-        engine.heard().remove(gone);
+        engine.observer().remove(gone);
     }
 
     /** Unbinds a listener for status changes. */
@@ -223,7 +229,7 @@ public abstract class AbstractTracker
         if (node != null) {
             self.ask(node);
         }
-        began();
+        serviceChanged();
     }
 
     /** Loads the rows that a predecessor stored. */
@@ -239,7 +245,7 @@ public abstract class AbstractTracker
             }
         });
         shareChanged();
-        began();
+        serviceChanged();
     }
 
     private void shareChanged() {
@@ -250,14 +256,14 @@ public abstract class AbstractTracker
     }
 
     private Cursor<Cid> pinnedAfter(@Nullable Cid after) {
-return rows.list(after).filter(tracked -> isPinned(tracked.row())).map(Tracked::cid);
-}
+        return rows.list(after).filter(tracked -> isPinned(tracked.row())).map(Tracked::cid);
+    }
 
-private static boolean isPinned(@Nullable TrackRow row) {
-return row != null && row.phase() == TrackRow.Phase.PINNED;
-}
+    private static boolean isPinned(@Nullable TrackRow row) {
+        return row != null && row.phase() == TrackRow.Phase.PINNED;
+    }
 
-private long pins() {
+    private long pins() {
         PinState pins = state.now();
         return pins == null ? 0 : pins.size();
     }
@@ -277,7 +283,7 @@ private long pins() {
         }
     }
 
-    private void began() {
+    private void serviceChanged() {
         missedChanges();
         engine.wake();
     }
@@ -290,11 +296,11 @@ private long pins() {
         }
     }
 
-    private void untoldChanges() {
+    private void unnotifiedChanges() {
         PinState pins = state.now();
         IpfsConnector node = ipfs.now();
         if (pins != null && node != null && rows.isThere()) {
-            catchUp.look(pins, node);
+            catchUp.requestUnnotified(pins, node);
         }
     }
 
@@ -325,7 +331,7 @@ private long pins() {
 
     @Override
     public final void nodeCame() {
-        engine.hurry();
+        engine.expediteRetries();
     }
 
     @Override
@@ -335,7 +341,7 @@ private long pins() {
 
     @Override
     public final Cursor<Cid> retained() {
-        engine.takenUp().join();
+        engine.changesProcessed().join();
         return engine.retention().index().list(null).filter(cid -> isPinned(rows.get(cid)));
     }
 
@@ -367,7 +373,7 @@ private long pins() {
 
     /** Waits for the pin set and the rows without occupying one of the few workers. */
     private <T> CompletionStage<T> read(Supplier<CompletionStage<T>> task) {
-        return engine.takenUp()
+        return engine.changesProcessed()
                 .thenCompose(
                         told -> state.call(pins -> rows.isReadable() ? task.get() : store.call(there -> task.get())));
     }
@@ -396,7 +402,7 @@ private long pins() {
 
     @Override
     public Cursor<PinInfo> statusAll(StatusFilter filter) {
-        engine.takenUp().join();
+        engine.changesProcessed().join();
         return statuses.all(filter);
     }
 
@@ -422,7 +428,7 @@ private long pins() {
 
     private Cursor<PinInfo> recoverThose(Predicate<Cid> wanted) {
         reconcile();
-        engine.nothingLeft();
+        engine.resetDeferred();
         return statuses.open().filter(cid -> wanted.test(cid) && retried(cid)).map(statuses::known);
     }
 
@@ -431,7 +437,7 @@ private long pins() {
         return known.status() == TrackerStatus.PIN_ERROR && PinErrors.isPermanent(known.error());
     }
 
-    private void tell(Cid cid, TrackerStatus status, String error, int attempts) {
+    private void notifyListeners(Cid cid, TrackerStatus status, String error, int attempts) {
         share.changed(cid, status);
         for (StatusListener listener : listeners) {
             listener.statusChanged(cid, status, error, attempts);

@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
@@ -40,7 +41,7 @@ final class Reconciler {
     private final PinState state;
     private final TrackRows rows;
     private final IpfsConnector ipfs;
-    private final Duty duty;
+    private final PinAssignment duty;
     private final AbstractTracker.LostRow missing;
 
     /**
@@ -69,9 +70,8 @@ final class Reconciler {
      */
     record Found(List<Correction> corrections, @Nullable Cid last) {}
 
-    
-
-    Reconciler(PinState state, TrackRows rows, IpfsConnector ipfs, Duty duty, AbstractTracker.LostRow missing) {
+    Reconciler(
+            PinState state, TrackRows rows, IpfsConnector ipfs, PinAssignment duty, AbstractTracker.LostRow missing) {
         this.state = state;
         this.missing = missing;
         this.rows = rows;
@@ -119,7 +119,7 @@ final class Reconciler {
                 boolean isMarked = mark != null && mark.cid().equals(tracked.cid());
                 IpfsPinStatus held =
                         mark != null && isMarked ? IpfsPinStatus.ofNumber(mark.ipfsStatus()) : IpfsPinStatus.UNPINNED;
-                Correction correction = isYoung(tracked, marked.startMillis)
+                Correction correction = changedSince(tracked, marked.startMillis)
                         ? null
                         : correct(tracked, held, duty, missing, marked.startMillis);
                 if (correction != null) {
@@ -140,7 +140,7 @@ final class Reconciler {
      * @param held the pin status on the node
      */
     static @Nullable Correction correct(
-            Tracked tracked, IpfsPinStatus held, Duty duty, AbstractTracker.LostRow missing, long nowMillis) {
+            Tracked tracked, IpfsPinStatus held, PinAssignment duty, AbstractTracker.LostRow missing, long nowMillis) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
         if (pin == null) {
@@ -165,7 +165,7 @@ final class Reconciler {
     }
 
     /** Whether a CID was added or changed after the node was listed, so that its mark may be stale. */
-    private static boolean isYoung(Tracked tracked, long startMillis) {
+    private static boolean changedSince(Tracked tracked, long startMillis) {
         TrackRow row = tracked.row();
         if (row != null) {
             return row.sinceMillis() > startMillis - SLACK_MILLIS;

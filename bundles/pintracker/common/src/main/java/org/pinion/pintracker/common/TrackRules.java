@@ -15,6 +15,8 @@ package org.pinion.pintracker.common;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import org.pinion.pintracker.common.queue.TrackerOperation;
+import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
@@ -38,7 +40,7 @@ final class TrackRules {
     }
 
     /** Returns the operation that a CID needs, given that none is queued or running. */
-    static Todo todo(Tracked tracked, Duty duty) {
+    static Todo todo(Tracked tracked, PinAssignment duty) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
         if (pin == null) {
@@ -58,7 +60,8 @@ final class TrackRules {
      *
      * @param catchingUp whether unprocessed CIDs are about to be queued
      */
-    static Status status(Tracked tracked, @Nullable Operation operation, Duty duty, boolean catchingUp) {
+    static Status status(
+            Tracked tracked, @Nullable TrackerOperation operation, PinAssignment duty, boolean catchingUp) {
         Pin pin = tracked.pin();
         if (operation != null) {
             return new Status(
@@ -109,7 +112,7 @@ final class TrackRules {
         };
     }
 
-    private static TrackerStatus status(Operation operation) {
+    private static TrackerStatus status(TrackerOperation operation) {
         return switch (operation.kind()) {
             case PIN -> operation.isRunning() ? TrackerStatus.PINNING : TrackerStatus.PIN_QUEUED;
             case UNPIN -> operation.isRunning() ? TrackerStatus.UNPINNING : TrackerStatus.UNPIN_QUEUED;

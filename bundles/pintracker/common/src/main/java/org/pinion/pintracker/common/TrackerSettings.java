@@ -16,6 +16,7 @@ package org.pinion.pintracker.common;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.pinion.pintracker.common.queue.QueueLimits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.SectionValues;
@@ -67,9 +68,9 @@ public record TrackerSettings(
         this(maxPinQueueSize, concurrentPins, priorityPinMaxAge, priorityPinMaxRetries, 0);
     }
 
-QueueLimits queueLimits() {
-return new QueueLimits(maxPinQueueSize, priorityPinMaxAge, priorityPinMaxRetries);
-}
+    QueueLimits queueLimits() {
+        return new QueueLimits(maxPinQueueSize, priorityPinMaxAge, priorityPinMaxRetries);
+    }
 
     /**
      * Reads a component's properties. A key that is missing or 0 has its default.

@@ -11,7 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** What the pin trackers share: queues of operations, rows in the datastore, comparison with the IPFS node. */
+/**
+ * The base of all pin trackers. {@code AbstractTracker}, its settings and its rows are the exported contract.
+ *
+ * <p>This package also owns the code that reads or writes rows: the engine, statuses, unpinning and reconciliation with
+ * the IPFS node. The sub-packages are not exported and do not depend on this package.
+ */
 @Export
 @Version("2.3.0")
 @NullMarked

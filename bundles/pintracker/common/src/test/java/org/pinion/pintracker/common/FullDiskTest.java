@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.scheduling.RetryScheduler;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerPinStatus;
@@ -91,7 +92,7 @@ class FullDiskTest {
 
         full = false;
         world.ipfs.holds = false;
-        world.executors.advance(Retries.FIRST_PAUSE);
+        world.executors.advance(RetryScheduler.FIRST_BACKOFF);
 
         assertThat(status().status()).isEqualTo(TrackerStatus.PINNED);
         assertThat(tracker.pinned()).isEqualTo(1);

@@ -25,13 +25,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.scheduling.PinSlots;
+import org.pinion.pintracker.common.scheduling.RetryScheduler;
 import org.pinion.spi.TrackerStatus;
 
 /** Content that nobody has does not hold up what can be pinned, and is not given up. */
 class HopelessPinsTest {
     private static final int HOPELESS = 200;
 
-    private static final int MOST = TrackerSettings.DEFAULT.concurrentPins() + Places.WAITING;
+    private static final int MOST = TrackerSettings.DEFAULT.concurrentPins() + PinSlots.STALLED_SLOTS;
 
     private final TrackerWorld world = new TrackerWorld();
     private final Map<Cid, Instant> begun = new HashMap<>();
@@ -73,12 +75,12 @@ class HopelessPinsTest {
     void whatTheNodeHasIsPinnedAtOnceThoughHundredsWaitThatNobodyHas() {
         world.ipfs.roots.add(cid(HOPELESS - 1));
         addHopeless();
-        world.executors.advance(Places.PATIENCE.plus(Places.SHORT_PATIENCE));
+        world.executors.advance(PinSlots.STALL_TIME.plus(PinSlots.SHORT_STALL_TIME));
         assertThat(status(HOPELESS - 1)).isEqualTo(TrackerStatus.PINNED);
 
         world.ipfs.roots.add(cid(HOPELESS));
         add(HOPELESS);
-        world.executors.advance(Places.SHORT_PATIENCE);
+        world.executors.advance(PinSlots.SHORT_STALL_TIME);
 
         assertThat(status(HOPELESS)).isEqualTo(TrackerStatus.PINNED);
     }
@@ -93,7 +95,7 @@ class HopelessPinsTest {
 
         world.executors.advance(Duration.ofMinutes(1));
         add(HOPELESS + 1);
-        world.executors.advance(Places.PATIENCE);
+        world.executors.advance(PinSlots.STALL_TIME);
 
         assertThat(status(HOPELESS + 1)).isEqualTo(TrackerStatus.PINNING);
     }
@@ -102,7 +104,7 @@ class HopelessPinsTest {
     void theNodeLooksForABoundedNumberAtOnceAndNoneIsForgotten() {
         addHopeless();
         for (int i = 0; i < 100; i++) {
-            world.executors.advance(Places.PATIENCE);
+            world.executors.advance(PinSlots.STALL_TIME);
             assertThat(begun).hasSizeBetween(1, MOST);
         }
         assertThat(world.ipfs.pinning).hasSize(HOPELESS);
@@ -119,7 +121,7 @@ class HopelessPinsTest {
 
         tracker = new TestTracker(world);
         tracker.addListener(world.listener);
-        world.executors.advance(Places.PATIENCE.plus(Places.SHORT_PATIENCE));
+        world.executors.advance(PinSlots.STALL_TIME.plus(PinSlots.SHORT_STALL_TIME));
 
         assertThat(status(HOPELESS)).isEqualTo(TrackerStatus.PINNED);
     }
@@ -141,12 +143,12 @@ class HopelessPinsTest {
             assertThat(world.ipfs.order).hasSize(attempt);
             world.ipfs.pinning.get(cid(1)).completeExceptionally(new IllegalStateException("nobody has it"));
             assertThat(status(1)).isEqualTo(TrackerStatus.PIN_ERROR);
-            Duration pause = Retries.FIRST_PAUSE.multipliedBy(1L << attempt - 1);
+            Duration pause = RetryScheduler.FIRST_BACKOFF.multipliedBy(1L << attempt - 1);
             world.executors.advance(pause.minusMillis(1));
             assertThat(status(1)).isEqualTo(TrackerStatus.PIN_ERROR);
             world.executors.advance(Duration.ofMillis(1));
         }
-        assertThat(Retries.pause(1_000_000)).isEqualTo(Retries.LONGEST_PAUSE);
+        assertThat(RetryScheduler.backoff(1_000_000)).isEqualTo(RetryScheduler.MAX_BACKOFF);
     }
 
     @Test
@@ -154,13 +156,13 @@ class HopelessPinsTest {
         add(1);
         for (int attempt = 1; attempt <= 5; attempt++) {
             world.ipfs.pinning.get(cid(1)).completeExceptionally(new IllegalStateException("nobody has it"));
-            world.executors.advance(Retries.pause(attempt));
+            world.executors.advance(RetryScheduler.backoff(attempt));
         }
         world.ipfs.pinning.get(cid(1)).completeExceptionally(new IllegalStateException("nobody has it"));
         world.ipfs.roots.add(cid(1));
 
         tracker.nodeCame();
-        world.executors.advance(Retries.SOON);
+        world.executors.advance(RetryScheduler.SOON);
 
         assertThat(status(1)).isEqualTo(TrackerStatus.PINNED);
     }

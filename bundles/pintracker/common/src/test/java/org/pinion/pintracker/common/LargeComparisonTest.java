@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.datastore.Datastore;
 
 /** A pin set that the IPFS node has lost is compared part by part. */
@@ -40,7 +41,7 @@ class LargeComparisonTest {
         StoredRows rows = new StoredRows(world.services.part(Datastore.class));
         all.forEach(cid -> rows.put(cid, TrackRow.pinned(0)));
         Reconciler reconciler =
-                new Reconciler(world.state, rows, world.ipfs, new Duty(TrackerFakes.SELF), TrackRow::lost);
+                new Reconciler(world.state, rows, world.ipfs, new PinAssignment(TrackerFakes.SELF), TrackRow::lost);
         Reconciler.Marked marked = reconciler.mark(world.executors.clock().instant());
 
         List<Cid> found = new ArrayList<>();

@@ -23,6 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
@@ -31,7 +32,7 @@ import org.pinion.spi.flow.Cursor;
 
 /** Of millions that wait few are in memory, and none is forgotten. */
 class LongQueueTest {
-    private static final int PINS = Operations.MOST_WAITING + 10_000;
+    private static final int PINS = OperationTable.MAX_IN_MEMORY + 10_000;
 
     private final TrackerWorld world = new TrackerWorld();
     private TestTracker tracker;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.intake.PinThrottle;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;

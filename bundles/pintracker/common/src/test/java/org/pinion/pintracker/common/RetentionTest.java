@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.retention.Retention;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.observations.Figure;

@@ -32,6 +32,8 @@ import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.TrackRow.Phase;
 import org.pinion.pintracker.common.TrackRules.Todo;
+import org.pinion.pintracker.common.queue.TrackerOperation;
+import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
@@ -64,7 +66,7 @@ class TrackRulesTest {
     @Test
     void errorsCarryTextAndAttempts() {
         TrackRules.Status status =
-                TrackRules.status(new Tracked(cid(1), everywhere(1), PIN_ERROR), null, new Duty(SELF), false);
+                TrackRules.status(new Tracked(cid(1), everywhere(1), PIN_ERROR), null, new PinAssignment(SELF), false);
         assertThat(status.error()).isEqualTo("no peers");
         assertThat(status.attempts()).isEqualTo(3);
         assertThat(status.priority()).isTrue();
@@ -73,18 +75,21 @@ class TrackRulesTest {
     @Test
     void whatIsStillToBeQueuedCountsAsQueued() {
         Tracked tracked = new Tracked(cid(1), everywhere(1), null);
-        assertThat(TrackRules.status(tracked, null, new Duty(SELF), true).status())
+        assertThat(TrackRules.status(tracked, null, new PinAssignment(SELF), true)
+                        .status())
                 .isEqualTo(TrackerStatus.PIN_QUEUED);
     }
 
     @Test
     void runningOperationHidesEverythingElse() {
-        Operation operation = new Operation(cid(1), Operation.Kind.PIN, true, 0, 5);
+        TrackerOperation operation = new TrackerOperation(cid(1), TrackerOperation.Kind.PIN, true, 0, 5);
         Tracked tracked = new Tracked(cid(1), everywhere(1), LOST);
-        assertThat(TrackRules.status(tracked, operation, new Duty(SELF), false).status())
+        assertThat(TrackRules.status(tracked, operation, new PinAssignment(SELF), false)
+                        .status())
                 .isEqualTo(TrackerStatus.PIN_QUEUED);
         operation.start(9);
-        assertThat(TrackRules.status(tracked, operation, new Duty(SELF), false).status())
+        assertThat(TrackRules.status(tracked, operation, new PinAssignment(SELF), false)
+                        .status())
                 .isEqualTo(TrackerStatus.PINNING);
         assertThat(operation.attempts()).isEqualTo(1);
     }
@@ -174,16 +179,17 @@ class TrackRulesTest {
     }
 
     private static TrackerStatus status(Pin pin, TrackRow row) {
-        return TrackRules.status(tracked(pin, row), null, new Duty(SELF), false).status();
+        return TrackRules.status(tracked(pin, row), null, new PinAssignment(SELF), false)
+                .status();
     }
 
     private static Todo todo(Pin pin, TrackRow row) {
-        return TrackRules.todo(tracked(pin, row), new Duty(SELF));
+        return TrackRules.todo(tracked(pin, row), new PinAssignment(SELF));
     }
 
     private static Phase correct(Pin pin, TrackRow row, IpfsPinStatus held) {
         Reconciler.Correction correction =
-                Reconciler.correct(tracked(pin, row), held, new Duty(SELF), TrackRow::lost, 1_000_000);
+                Reconciler.correct(tracked(pin, row), held, new PinAssignment(SELF), TrackRow::lost, 1_000_000);
         return correction == null ? null : correction.row().phase();
     }
 

@@ -90,7 +90,8 @@ class MapTrackerTest extends PinTrackerContract {
         add(everywhere(4));
 
         assertThat(list(StatusFilter.ALL)).startsWith("1 pinned", "2 pin_error");
-        assertThat(info(2).status().error()).isEqualTo("the reason cannot be read because the datastore is unavailable");
+        assertThat(info(2).status().error())
+                .isEqualTo("the reason cannot be read because the datastore is unavailable");
 
         world.ipfs.holds = false;
         world.services.put(Datastore.class, world.store);

@@ -51,14 +51,14 @@ public final class ContentRouting implements AutoCloseable {
 
     private final RoutingChoice.Type type;
     private final @Nullable Routing dht;
-    private final @Nullable Joining joining;
+    private final @Nullable DhtBootstrap joining;
     private final List<DelegatedRouter> routers;
     private final @Nullable Workers workers;
 
     private ContentRouting(
             RoutingChoice.Type type,
             @Nullable Routing dht,
-            @Nullable Joining joining,
+            @Nullable DhtBootstrap joining,
             List<DelegatedRouter> routers,
             @Nullable Workers workers) {
         this.type = type;
@@ -76,7 +76,7 @@ public final class ContentRouting implements AutoCloseable {
     public static ContentRouting open(
             Host host, RoutingChoice choice, Path peersFile, Routings routings, Executors executors) {
         Routing dht = null;
-        Joining joining = null;
+        DhtBootstrap joining = null;
         if (choice.type().dht() != Mode.OFF) {
             RoutingSettings usual = RoutingSettings.CLUSTER;
             dht = routings.open(
@@ -90,7 +90,7 @@ public final class ContentRouting implements AutoCloseable {
                             REQUEST,
                             SEARCH,
                             REFRESH));
-            joining = new Joining(
+            joining = new DhtBootstrap(
                     host, dht, choice.bootstrap(), peersFile, executors.lane("ipfsconnector.embedded.joining", 16));
         }
         List<DelegatedRouter> routers = choice.endpoints().stream()
@@ -244,8 +244,12 @@ public final class ContentRouting implements AutoCloseable {
 
     /** The error of a lookup in which no source knew a peer; {@code failure} is that of a source, if one failed. */
     public static ClusterException peerNotFound(PeerId peer, @Nullable Throwable failure) {
-        return new ClusterException(ErrorCode.NOT_FOUND, "no routing source knows the address of " + peer
-                + (failure == null ? "" : ": " + ClusterException.of(failure).getMessage()));
+        return new ClusterException(
+                ErrorCode.NOT_FOUND,
+                "no routing source knows the address of " + peer
+                        + (failure == null
+                                ? ""
+                                : ": " + ClusterException.of(failure).getMessage()));
     }
 
     /** Queries each source for a peer's addresses. One may know only an old address while another has the new one. */

@@ -137,7 +137,7 @@ final class DelegatedRouter {
 
     /** Returns the status of a router that works; 404 and 501 mean that it has no records, or none of this kind. */
     private int request(String path, Predicate<Provider> more) throws IOException {
-        HttpURLConnection connection = HttpQuestion.of(endpoint + path, "application/x-ndjson, application/json;q=0.9");
+        HttpURLConnection connection = OutboundHttp.of(endpoint + path, "application/x-ndjson, application/json;q=0.9");
         open.add(connection);
         try {
             int status = connection.getResponseCode();
@@ -155,7 +155,8 @@ final class DelegatedRouter {
                     peersBackoff.retryAfter(wait);
                 }
                 String location = connection.getHeaderField("Location");
-                throw new IOException("it responded with status " + status + (location == null ? "" : ", redirecting to " + location));
+                throw new IOException("it responded with status " + status
+                        + (location == null ? "" : ", redirecting to " + location));
             }
             return status;
         } finally {

@@ -112,10 +112,11 @@ public final class TrustlessGateway {
         // the JVM caches the DNS result for the connection that follows
         for (InetAddress ip : InetAddress.getAllByName(url.getHost())) {
             if (!gate.allows(peer, address.withoutPeerId(), ip)) {
-                throw new IOException("not contacted, because an untrusted peer named the private address " + ip.getHostAddress());
+                throw new IOException(
+                        "not contacted, because an untrusted peer named the private address " + ip.getHostAddress());
             }
         }
-        HttpURLConnection connection = HttpQuestion.of(url + "/ipfs/" + cid + "?format=raw", RAW);
+        HttpURLConnection connection = OutboundHttp.of(url + "/ipfs/" + cid + "?format=raw", RAW);
         int status = connection.getResponseCode();
         // gateways that serve only their own content respond to the probe like this, and boxo accepts it
         if (cid.equals(EMPTY)

@@ -11,7 +11,10 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** How the node finds content and other nodes: the public DHT and delegated routers. */
+/**
+ * Finds providers and peers in the DHT and at delegated routers, joins the DHT, stores its records, and has the HTTP
+ * client for trustless gateways.
+ */
 @NullMarked
 package org.pinion.ipfsconnector.embedded.routing;
 

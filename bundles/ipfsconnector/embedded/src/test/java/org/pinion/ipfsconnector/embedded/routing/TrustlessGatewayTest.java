@@ -130,7 +130,8 @@ class TrustlessGatewayTest {
 
     @Test
     void machinesThatMayNotBeDialledAreNotAsked() {
-        assertThatThrownBy(() -> gateway(false).get(CID)).hasMessageContaining("not contacted, because an untrusted peer named the private address 127.0.0.1");
+        assertThatThrownBy(() -> gateway(false).get(CID))
+                .hasMessageContaining("not contacted, because an untrusted peer named the private address 127.0.0.1");
         assertThat(asked).isEmpty();
     }
 }

@@ -1,0 +1,474 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server.dispatch;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.pinion.api.server.auth.CorsPolicy;
+import org.pinion.api.server.auth.RequestAuthenticator;
+import org.pinion.api.server.exchange.JettyExchange;
+import org.pinion.api.server.exchange.ResponseWriter;
+import org.pinion.api.server.exchange.TrailerSupport;
+import org.pinion.api.server.requestlog.RequestLogger;
+import org.pinion.api.server.transport.DisconnectAwareEndPoint;
+import org.pinion.api.server.transport.HttpProtocols;
+import org.pinion.api.server.transport.RequestHeadBudget;
+import org.pinion.api.server.transport.SocketConnector;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.Route;
+import org.pinion.spi.http.Route.Access;
+import org.pinion.spi.observations.OperationListener;
+import org.pinion.spi.observations.Span;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Handles the requests of one API: authentication, CORS, redirects, and the call of the route. */
+public final class ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
+    private static final String SERVER = "pinion/" + Versions.FULL;
+
+    private final HttpApi api;
+    private final InstantSource clock;
+    private final StoppedApis absent;
+    private final Supplier<List<OperationListener>> listeners;
+    private final RequestLogger requestLog;
+    private volatile Routes routes;
+    /** The fallback for requests that match no route; null if the API has none. */
+    private final @Nullable Route otherwise;
+
+    private volatile Live live;
+    private final Map<JettyExchange, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
+    private volatile @Nullable String stopping;
+    private volatile boolean draining;
+
+    /**
+     * Creates the handler of an API.
+     *
+     * @param clock used for the expiry of tokens
+     * @param listeners notified of every request
+     * @throws IOException if the request log cannot be opened
+     */
+    public ApiHandler(HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners)
+            throws IOException {
+        this(api, clock, listeners, new StoppedApis());
+    }
+
+    /** Creates a handler that returns 503 for the routes of stopped APIs that shared its address. */
+    public ApiHandler(HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners, StoppedApis absent)
+            throws IOException {
+        this.api = api;
+        this.absent = absent;
+        this.clock = clock;
+        this.listeners = listeners;
+        this.requestLog = new RequestLogger(api.name(), api.settings().requestLog(), listeners);
+        this.routes = Routes.of(api);
+        this.otherwise = api.otherwise()
+                .map(passing -> new Route("Otherwise", "*", "/", passing))
+                .orElse(null);
+        this.live = Live.of(api.settings(), clock);
+    }
+
+    /** The objects derived from an API's settings, rebuilt when the settings change. */
+    private record Live(HttpSettings settings, RequestAuthenticator credentials, CorsPolicy cors) {
+        static Live of(HttpSettings settings, InstantSource clock) {
+            return new Live(
+                    settings, new RequestAuthenticator(settings.credentials(), clock), new CorsPolicy(settings.cors()));
+        }
+    }
+
+    private Live live() {
+        Live last = live;
+        HttpSettings now = api.settings();
+        if (!last.settings.equals(now)) {
+            last = Live.of(now, clock);
+            live = last;
+        }
+        return last;
+    }
+
+    public HttpApi api() {
+        return api;
+    }
+
+    /** The caller that closes the server, or removes the API from it, must also close this log. */
+    public RequestLogger requestLog() {
+        return requestLog;
+    }
+
+    RouteTable router() {
+        Routes current = routes;
+        if (current.revision != api.routesRevision()) {
+            current = Routes.of(api);
+            routes = current;
+        }
+        return current.router;
+    }
+
+    /** The revision is read first, so routes that change meanwhile are read again by the next request. */
+    private record Routes(long revision, RouteTable router) {
+        static Routes of(HttpApi api) {
+            return new Routes(api.routesRevision(), new RouteTable(api.routes()));
+        }
+    }
+
+    /** Whether the API has a fallback for requests that match no route. */
+    boolean hasFallback() {
+        return otherwise != null;
+    }
+
+    /** Whether a route is served without checking credentials. */
+    boolean isOpen(Route route) {
+        return route.access() == Access.ANYONE || !live().credentials.isRequired();
+    }
+
+    /** The decoded path of a request and its match in this API's {@link #router}. */
+    record Target(String path, RouteTable.Match match) {}
+
+    /**
+     * Handles a request.
+     *
+     * @param target null if the path cannot be decoded
+     */
+    void handle(Request request, Response response, Callback callback, @Nullable Target target) {
+        Span span = Span.begin(listeners.get(), request.getHeaders().get("traceparent"));
+        if (span != null) {
+            request.setAttribute(RequestLogger.SPAN, span);
+        }
+        Span before = Span.enter(span);
+        try {
+            answer(request, response, callback, target);
+        } finally {
+            Span.enter(before);
+        }
+    }
+
+    private void answer(Request request, Response response, Callback callback, @Nullable Target target) {
+        EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+        if (otherwise == null) {
+            response.getHeaders().put("Server", SERVER);
+        }
+        if (draining && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
+            response.getHeaders().put("Connection", "close");
+        }
+        Exchange.Request info = info(request, target == null ? "/" : target.path);
+        JettyExchange exchange = new JettyExchange(info, request, response);
+        DisconnectAwareEndPoint socket = DisconnectAwareEndPoint.of(request);
+        Callback last = callback;
+        if (socket != null) {
+            socket.requestBegins(request.getConnectionMetaData().getHttpVersion());
+            last = Callback.from(callback, socket::requestEnds);
+        }
+        if (api.maxRequestLineBytes() > 0
+                && RequestHeadBudget.size(request.getHeaders()) > HttpProtocols.headerBytes(live().settings)) {
+            Response.writeError(request, response, last, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431);
+            return;
+        }
+        Callback end = withDeadline(request, socket == null ? endPoint : socket, last);
+        if (target == null) {
+            refuse(
+                    exchange,
+                    400,
+                    "path is not well encoded: " + request.getHttpURI().getPath(),
+                    end);
+            return;
+        }
+        RouteTable.Match match = target.match;
+        if (match.route() != null) {
+            request.setAttribute(RequestLogger.ROUTE, match.route().name());
+        }
+        if (!authorize(match.route(), exchange, end)) {
+            return;
+        }
+        if (otherwise != null) {
+            route(request, match, exchange, end);
+        } else if (CorsPolicy.isPreflight(info)) {
+            live().cors.preflight(info, exchange::header);
+            exchange.status(204);
+            exchange.finish(end);
+        } else {
+            live().cors.actual(info, exchange::baseHeader);
+            route(request, match, exchange, end);
+        }
+    }
+
+    /** Closes each connection after its next response; completes when the running requests have ended. */
+    public CompletableFuture<Void> drain() {
+        draining = true;
+        return ended();
+    }
+
+    /** Whether requests are refused because the API is stopping. */
+    public boolean isStopping() {
+        return stopping != null;
+    }
+
+    /** Ends the running requests with an error and waits briefly for them. */
+    public void stop() {
+        String reason = api.name() + " is stopping";
+        stopping = reason;
+        running.keySet().forEach(exchange -> exchange.stop(reason));
+        try {
+            ended().get(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.debug("api={} closed with {} requests running", api.name(), running.size());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Completes when the requests that are running now have ended. */
+    public CompletableFuture<Void> ended() {
+        return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void route(Request request, RouteTable.Match match, JettyExchange exchange, Callback end) {
+        String path = exchange.request().path();
+        String query = request.getHttpURI().getQuery();
+        String tail = query == null ? "" : "?" + query;
+        String cleaned = api.cleansPaths() ? RequestTargets.clean(path) : path;
+        if (api.cleansPaths() && path.length() > 1 && path.endsWith("/") && cleaned.length() > 1) {
+            String target = RequestTargets.encode(cleaned.substring(0, cleaned.length() - 1));
+            if (cleaned.equals(path) && TrailerSupport.of(request) == TrailerSupport.DROPS_TRAILERS) {
+                // relative, because a proxy may serve the API under a path prefix
+                target = ".." + target.substring(target.lastIndexOf('/'));
+            }
+            redirect(exchange, 307, target + tail, end);
+            return;
+        }
+        if (!cleaned.equals(path)) {
+            redirect(exchange, 301, RequestTargets.encode(cleaned) + tail, end);
+            return;
+        }
+        if (match.route() == null && otherwise != null) {
+            run(otherwise, exchange, end);
+            return;
+        }
+        if (match.route() == null && match.wrongMethod()) {
+            exchange.status(405).header("Allow", router().allowed(path));
+            exchange.finish(end);
+            return;
+        }
+        live().settings.headers().forEach((name, values) -> values.forEach(value -> exchange.baseHeader(name, value)));
+        Route route = match.route();
+        if (route == null) {
+            String missed = absent.find(
+                    SocketConnector.address(request), exchange.request().method(), cleaned);
+            if (missed == null) {
+                refuse(exchange, 404, "not found", end);
+            } else {
+                exchange.baseHeader("Retry-After", "1");
+                refuse(exchange, 503, missed + " is not running", end);
+            }
+            return;
+        }
+        exchange.variables(match.variables());
+        run(route, exchange, end);
+    }
+
+    private void run(Route route, JettyExchange exchange, Callback end) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        running.put(exchange, ended);
+        Callback last = Callback.from(end, () -> {
+            exchange.ended();
+            running.remove(exchange);
+            ended.complete(null);
+        });
+        String reason = stopping;
+        if (reason != null) {
+            refuse(exchange, 503, reason, last);
+            return;
+        }
+        CompletionStage<Void> stage;
+        try {
+            stage = route.handler().handle(exchange);
+        } catch (Throwable failure) {
+            if (failure instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            stage = CompletableFuture.failedFuture(failure);
+            rethrowFatal(failure, last);
+        }
+        stage.whenComplete((done, failure) -> {
+            if (failure != null) {
+                failed(route, exchange, failure, last);
+            } else if (!exchange.streamError().isEmpty() && exchange.prefersErrorResponse()) {
+                String error = exchange.streamError();
+                exchange.reset();
+                refuse(exchange, 500, error, last);
+            } else {
+                exchange.finish(last);
+            }
+        });
+    }
+
+    private static void rethrowFatal(Throwable failure, Callback last) {
+        if (failure instanceof VirtualMachineError fatal) {
+            last.failed(fatal);
+            throw fatal;
+        }
+    }
+
+    private void failed(Route route, JettyExchange exchange, Throwable failure, Callback last) {
+        ClusterException error = ClusterException.of(failure);
+        int status = error.code().httpStatus();
+        if (error.getCause() instanceof EofException) {
+            LOG.debug("api={} route={} client left: {}", api.name(), route.name(), error.getMessage());
+            exchange.abort(last, failure);
+            return;
+        }
+        if (status >= 500) {
+            LOG.warn("api={} route={} status={} error={}", api.name(), route.name(), status, line(error));
+            LOG.debug("api={} route={}", api.name(), route.name(), failure);
+        } else {
+            LOG.debug("api={} route={} status={} error={}", api.name(), route.name(), status, error.getMessage());
+        }
+        if (!exchange.isCommitted() || exchange.prefersErrorResponse()) {
+            exchange.reset();
+            refuse(exchange, status, String.valueOf(error.getMessage()), last);
+        } else if (!route.equals(otherwise) && exchange.hasTrailer(ResponseWriter.STREAM_ERROR)) {
+            exchange.trailer(ResponseWriter.STREAM_ERROR, String.valueOf(error.getMessage()));
+            exchange.finish(last);
+        } else {
+            exchange.abort(last, failure);
+        }
+    }
+
+    private static String line(ClusterException error) {
+        return String.valueOf(error.getMessage()).replaceAll("[\\r\\n]+", " ");
+    }
+
+    /**
+     * Returns whether the request is authorized, and sends the error response if not. Preflights carry no credentials.
+     */
+    private boolean authorize(@Nullable Route route, JettyExchange exchange, Callback end) {
+        Exchange.Request request = exchange.request();
+        Live current = live();
+        String foreign = otherwise == null ? current.cors.crossSiteRefusal(request) : null;
+        if (foreign != null) {
+            refuse(exchange, 403, foreign, end);
+            return false;
+        }
+        RequestAuthenticator credentials = current.credentials;
+        boolean open = request.method().equals("OPTIONS") || (route != null && route.access() == Access.ANYONE);
+        if (open || !credentials.isRequired()) {
+            return true;
+        }
+        RequestAuthenticator.Outcome outcome = credentials.check(request.header("authorization"));
+        String user = outcome.user();
+        if (user != null) {
+            exchange.tokens(lifetime -> credentials.token(user, lifetime));
+            return true;
+        }
+        current.settings.headers().forEach((name, values) -> values.forEach(value -> exchange.baseHeader(name, value)));
+        outcome.challenges().forEach(challenge -> exchange.baseHeader("WWW-Authenticate", challenge));
+        refuse(exchange, 401, outcome.message(), end);
+        return false;
+    }
+
+    private void refuse(JettyExchange exchange, int status, String message, Callback end) {
+        try {
+            exchange.allowErrorResponse();
+            api.fail(exchange, status, message);
+            exchange.finish(end);
+        } catch (RuntimeException e) {
+            LOG.warn("api={} could not respond with status={}: {}", api.name(), status, e.toString());
+            end.failed(e);
+        }
+    }
+
+    private static void redirect(JettyExchange exchange, int status, String location, Callback end) {
+        exchange.status(status).header("Location", location);
+        if (status == 307 && exchange.request().method().equals("GET")) {
+            String text = location.replace("&", "&amp;").replace("\"", "&#34;").replace("<", "&lt;");
+            byte[] page = ("<a href=\"" + text + "\">Temporary Redirect</a>.\n").getBytes(StandardCharsets.UTF_8);
+            exchange.header("Content-Type", "text/html; charset=utf-8");
+            exchange.header("Content-Length", Integer.toString(page.length));
+            exchange.write(ByteBuffer.wrap(page));
+        }
+        exchange.finish(end);
+    }
+
+    /** Closes the connection when the exchange exceeds the read or write timeout. */
+    private Callback withDeadline(Request request, EndPoint endPoint, Callback callback) {
+        HttpSettings.Timeouts timeouts = live().settings.timeouts();
+        Duration limit = shorter(timeouts.read(), timeouts.write());
+        if (limit.isZero()) {
+            return callback;
+        }
+        Scheduler.Task task = request.getComponents()
+                .getScheduler()
+                .schedule(
+                        () -> endPoint.close(
+                                new TimeoutException("request took longer than " + limit.toMillis() + " ms")),
+                        limit.toMillis(),
+                        TimeUnit.MILLISECONDS);
+        return Callback.from(callback, task::cancel);
+    }
+
+    private static Duration shorter(Duration a, Duration b) {
+        if (a.isZero() || b.isZero()) {
+            return a.plus(b);
+        }
+        return a.compareTo(b) < 0 ? a : b;
+    }
+
+    private static Exchange.Request info(Request request, String path) {
+        Map<String, List<String>> headers = new LinkedHashMap<>();
+        for (HttpField field : request.getHeaders()) {
+            headers.computeIfAbsent(field.getName().toLowerCase(Locale.ROOT), name -> new ArrayList<>(1))
+                    .add(field.getValue() == null ? "" : field.getValue());
+        }
+        String authority = request.getHttpURI().getAuthority();
+        // HTTP/2 has no Host header
+        headers.computeIfAbsent("host", name -> authority == null ? List.of() : List.of(authority));
+        return new Exchange.Request(
+                request.getMethod().toUpperCase(Locale.ROOT),
+                path,
+                Map.of(),
+                RequestTargets.query(request.getHttpURI().getQuery()),
+                headers,
+                String.valueOf(request.getHttpURI().getPathQuery()),
+                RequestLogger.remote(request));
+    }
+}

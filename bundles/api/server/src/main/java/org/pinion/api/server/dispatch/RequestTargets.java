@@ -1,0 +1,82 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server.dispatch;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.http.HeaderValue.Percent;
+
+/** Encodes, normalizes and parses the path and query of a request. */
+public final class RequestTargets {
+    private static final String KEPT = "-_.~!$&'()*+,;=:@/";
+
+    private RequestTargets() {}
+
+    /** Encodes a path for a {@code Location} header. */
+    public static String encode(String path) {
+        StringBuilder out = new StringBuilder(path.length() + 16);
+        for (byte b : path.getBytes(StandardCharsets.UTF_8)) {
+            char c = (char) (b & 0xff);
+            if (c < 128 && (Character.isLetterOrDigit(c) || KEPT.indexOf(c) >= 0)) {
+                out.append(c);
+            } else {
+                out.append(String.format("%%%02X", (int) c));
+            }
+        }
+        return out.toString();
+    }
+
+    /** Removes empty segments, {@code .} and {@code ..} from a path, and keeps a trailing slash. */
+    public static String clean(String path) {
+        if (!path.contains("//") && !path.contains("/.") && path.startsWith("/")) {
+            return path;
+        }
+        Deque<String> kept = new ArrayDeque<>();
+        for (String segment : path.split("/")) {
+            if (segment.equals("..")) {
+                kept.pollLast();
+            } else if (!segment.isEmpty() && !segment.equals(".")) {
+                kept.addLast(segment);
+            }
+        }
+        String cleaned = "/" + String.join("/", kept);
+        return path.endsWith("/") && cleaned.length() > 1 ? cleaned + "/" : cleaned;
+    }
+
+    /** Decodes the query parameters in order. Malformed pairs are skipped, as in the reference. */
+    public static Map<String, List<String>> query(@Nullable String raw) {
+        if (raw == null || raw.isEmpty()) {
+            return Map.of();
+        }
+        Map<String, List<String>> query = new LinkedHashMap<>();
+        for (String pair : raw.split("&")) {
+            if (pair.isEmpty() || pair.indexOf(';') >= 0) {
+                continue;
+            }
+            int equals = pair.indexOf('=');
+            String name = Percent.decode(equals < 0 ? pair : pair.substring(0, equals), true);
+            String value = equals < 0 ? "" : Percent.decode(pair.substring(equals + 1), true);
+            if (name != null && value != null) {
+                query.computeIfAbsent(name, any -> new ArrayList<>(1)).add(value);
+            }
+        }
+        return query;
+    }
+}

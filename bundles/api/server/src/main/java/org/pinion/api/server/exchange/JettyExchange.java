@@ -1,0 +1,329 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server.exchange;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.pinion.api.server.transport.DisconnectAwareEndPoint;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.http.Exchange;
+
+/** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop}. */
+public final class JettyExchange implements Exchange {
+    /** How long a read waits for more of the request body. */
+    private static final Duration BODY_IDLE = Duration.ofMinutes(5);
+
+    private Request info;
+    private final org.eclipse.jetty.server.Request request;
+    private final ResponseWriter writer;
+    private volatile @Nullable IdleTimeoutInputStream body;
+
+    /** Null until the handler begins to read the body. */
+    private volatile @Nullable UploadProgress upload;
+    /** The chunk that {@link #read} returned last; the next read releases it. */
+    private Content.@Nullable Chunk chunk;
+
+    private volatile @Nullable String stopped;
+    private volatile @Nullable Runnable ending;
+    private @Nullable Tokens tokens;
+    private @Nullable DisconnectAwareEndPoint watched;
+
+    /** Issues tokens for the authenticated user. */
+    public interface Tokens {
+        String token(@Nullable Duration lifetime);
+    }
+
+    public JettyExchange(Request info, org.eclipse.jetty.server.Request request, Response response) {
+        this.info = info;
+        this.request = request;
+        this.writer = new ResponseWriter(request, response);
+    }
+
+    @Override
+    public Request request() {
+        return info;
+    }
+
+    @Override
+    public InputStream body() throws IOException {
+        refuseStopped();
+        IdleTimeoutInputStream stream = body;
+        if (stream == null) {
+            ConnectionMetaData connection = request.getConnectionMetaData();
+            stream = new IdleTimeoutInputStream(
+                    upload().track(Content.Source.asInputStream(request)),
+                    BODY_IDLE,
+                    connection.getConnector().getScheduler(),
+                    this::abortUpload);
+            body = stream;
+        }
+        return stream;
+    }
+
+    private UploadProgress upload() {
+        UploadProgress progress = upload;
+        if (progress == null) {
+            progress = new UploadProgress(request.getLength());
+            upload = progress;
+        }
+        return progress;
+    }
+
+    /** Aborts a stalled upload: closes the connection, or fails only the stream with HTTP/2. */
+    private void abortUpload(TimeoutException reason) {
+        ConnectionMetaData connection = request.getConnectionMetaData();
+        if (connection.getHttpVersion() == HttpVersion.HTTP_2) {
+            request.fail(reason);
+        } else {
+            connection.getConnection().getEndPoint().close(reason);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<ByteBuffer>> read() {
+        refuseStopped();
+        Content.Chunk last = chunk;
+        if (last != null) {
+            chunk = null;
+            last.release();
+        }
+        CompletableFuture<Optional<ByteBuffer>> next = new CompletableFuture<>();
+        read(next);
+        return next;
+    }
+
+    private void read(CompletableFuture<Optional<ByteBuffer>> next) {
+        try {
+            readChunk(next);
+        } catch (IllegalStateException answered) {
+            // the response is complete, so the rest of the body is discarded
+            next.completeExceptionally(answered);
+        }
+    }
+
+    private void readChunk(CompletableFuture<Optional<ByteBuffer>> next) {
+        UploadProgress progress = upload();
+        while (true) {
+            Content.Chunk read = request.read();
+            if (read == null) {
+                request.demand(() -> read(next));
+                return;
+            }
+            if (Content.Chunk.isFailure(read)) {
+                next.completeExceptionally(read.getFailure());
+                return;
+            }
+            if (read.hasRemaining()) {
+                chunk = read;
+                progress.advance(read.remaining());
+                next.complete(Optional.of(read.getByteBuffer()));
+                return;
+            }
+            read.release();
+            if (read.isLast()) {
+                progress.advance(-1);
+                watchAgain();
+                next.complete(Optional.empty());
+                return;
+            }
+        }
+    }
+
+    @Override
+    public Exchange status(int value) {
+        refuseCommitted();
+        writer.status(value);
+        return this;
+    }
+
+    @Override
+    public Exchange header(String name, String value) {
+        refuseCommitted();
+        writer.header(name, value);
+        return this;
+    }
+
+    @Override
+    public Optional<String> token(@Nullable Duration lifetime) {
+        Tokens source = tokens;
+        return source == null ? Optional.empty() : Optional.of(source.token(lifetime));
+    }
+
+    @Override
+    public void onStop(Runnable task) {
+        AtomicBoolean done = new AtomicBoolean();
+        Runnable once = () -> {
+            if (done.compareAndSet(false, true)) {
+                task.run();
+            }
+        };
+        ending = once;
+        request.addFailureListener(failure -> once.run());
+        if (request.getConnectionMetaData().getConnection().getEndPoint() instanceof DisconnectAwareEndPoint socket) {
+            watched = socket;
+            socket.watch(once);
+        }
+        if (stopped != null) {
+            once.run();
+        }
+    }
+
+    /** Sets the token issuer of the authenticated user. */
+    public void tokens(Tokens source) {
+        tokens = source;
+    }
+
+    /** Sets the path variables of the matched route. */
+    public void variables(Map<String, String> variables) {
+        info = new Request(
+                info.method(), info.path(), variables, info.query(), info.headers(), info.rawTarget(), info.remote());
+    }
+
+    /** Adds a header of the server, which is kept when a handler fails and its headers are dropped. */
+    public void baseHeader(String name, String value) {
+        writer.baseHeader(name, value);
+    }
+
+    @Override
+    public Exchange announceTrailer(String name) {
+        refuseCommitted();
+        writer.announceTrailer(name);
+        return this;
+    }
+
+    @Override
+    public Exchange trailer(String name, String value) {
+        if (!writer.hasTrailer(name)) {
+            throw new IllegalArgumentException("trailer was not announced: " + name);
+        }
+        writer.trailer(name, value);
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<Void> write(ByteBuffer data) {
+        refuseStopped();
+        return writer.write(data, upload);
+    }
+
+    @Override
+    public boolean isCommitted() {
+        return writer.isCommitted();
+    }
+
+    /** Ends the response after the last write. */
+    public void finish(Callback callback) {
+        unwatch();
+        writer.finish(callback);
+    }
+
+    /** Ends the response in a way that every HTTP client reports as an error. */
+    public void abort(Callback callback, Throwable failure) {
+        writer.abort(callback, failure);
+    }
+
+    /** The failure that the handler put into the trailer; empty if there is none. */
+    public String streamError() {
+        return writer.streamError();
+    }
+
+    /** Whether a failure should replace what the handler has written, none of which has been sent. */
+    public boolean prefersErrorResponse() {
+        return writer.prefersErrorResponse();
+    }
+
+    /** Resumes watching for a disconnect, which the reader of the body would have detected until now. */
+    private void watchAgain() {
+        DisconnectAwareEndPoint socket = watched;
+        Runnable task = ending;
+        if (socket != null && task != null) {
+            socket.watch(task);
+        }
+    }
+
+    /** Stops watching for a disconnect, which no longer concerns this request. */
+    private void unwatch() {
+        DisconnectAwareEndPoint socket = watched;
+        if (socket != null) {
+            socket.forget();
+        }
+    }
+
+    /** Releases the disconnect watch, the held response and the body timer when the request has ended. */
+    public void ended() {
+        unwatch();
+        writer.close();
+        IdleTimeoutInputStream stream = body;
+        if (stream != null) {
+            stream.cancelTimer();
+        }
+    }
+
+    /** Drops what a handler prepared but did not send. */
+    public void reset() {
+        writer.reset();
+    }
+
+    public boolean hasTrailer(String name) {
+        return writer.hasTrailer(name);
+    }
+
+    int status() {
+        return writer.status();
+    }
+
+    /**
+     * Makes every later write fail with {@code UNAVAILABLE}, so that the handler ends with an error trailer. A blocked
+     * read continues until the connection is closed.
+     */
+    public void stop(String reason) {
+        stopped = reason;
+        Runnable task = ending;
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    /** Allows the server to write an error response after {@link #stop}. */
+    public void allowErrorResponse() {
+        stopped = null;
+    }
+
+    private void refuseCommitted() {
+        if (writer.isCommitted()) {
+            throw new IllegalStateException("the response to " + info.rawTarget() + " has already begun");
+        }
+    }
+
+    private void refuseStopped() {
+        String reason = stopped;
+        if (reason != null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, reason);
+        }
+    }
+}

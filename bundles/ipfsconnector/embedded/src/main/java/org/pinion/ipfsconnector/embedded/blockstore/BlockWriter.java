@@ -1,0 +1,97 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.blockstore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.pinion.ipld.dag.Block;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.BlocksMadeHere;
+
+/** Stores a stream of blocks in batches and fsyncs once at its end. */
+public final class BlockWriter {
+    private static final int GROUP_BYTES = 1 << 20;
+    private static final int GROUP_BLOCKS = 256;
+
+    private BlockWriter() {}
+
+    /**
+     * Stores all blocks of a cursor and holds them until their pin arrives, unless the write fails or is cancelled.
+     *
+     * @param stop checked before each block; true cancels the write
+     * @throws ClusterException {@code BAD_REQUEST} if there is no block or one does not match its CID; earlier batches
+     *     stay stored
+     */
+    public static void write(Cursor<Block> from, Blockstore store, BooleanSupplier stop) {
+        boolean isOurs = from instanceof BlocksMadeHere;
+        HeldBlocks kept = store.holds().open();
+        long begun = store.pendingPins().streamStarted();
+        boolean complete = false;
+        try {
+            long blocks = 0;
+            List<Block> group = new ArrayList<>();
+            int bytes = 0;
+            long total = 0;
+            for (Block block = from.next(); block != null && !stop.getAsBoolean(); block = from.next()) {
+                if (!isOurs) {
+                    check(block);
+                }
+                blocks++;
+                group.add(block);
+                bytes += block.data().length;
+                if (bytes >= GROUP_BYTES || group.size() >= GROUP_BLOCKS) {
+                    total += bytes;
+                    put(group, store, kept, total);
+                    group.clear();
+                    bytes = 0;
+                }
+            }
+            if (blocks == 0) {
+                throw new ClusterException(ErrorCode.BAD_REQUEST, "the block stream is empty");
+            }
+            put(group, store, kept, total);
+            if (!stop.getAsBoolean()) {
+                // before the sync: the hold must survive every crash that the acknowledged blocks survive
+                store.pendingPins().hold(kept);
+            }
+            store.sync();
+            complete = !stop.getAsBoolean();
+        } finally {
+            store.pendingPins().streamEnded(begun, complete);
+            kept.close();
+            if (!complete) {
+                store.syncUnlogged();
+            }
+        }
+    }
+
+    private static void put(List<Block> group, Blockstore store, HeldBlocks kept, long total) {
+        if (total < Blockstore.BULK_BYTES) {
+            store.put(group, kept);
+        } else {
+            store.putUnlogged(group, kept);
+        }
+    }
+
+    private static void check(Block block) {
+        if (!block.cid().multihash().matches(block.data())) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "the " + block.data().length + " bytes received for block " + block.cid() + " do not match it");
+        }
+    }
+}

@@ -1,0 +1,419 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.blockstore;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
+import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.RepoStat;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.Problem;
+
+/**
+ * Stores the node's blocks in the datastore, tracks their count and size, and owns the holds that protect them from
+ * garbage collection. Thread-safe; methods block on disk I/O. One lock serializes all writes with the counters and the
+ * collector. Writes become durable with a later synced write or {@link #sync}.
+ */
+public final class Blockstore {
+    /**
+     * The largest block that is stored. Bitswap does not exchange blocks above 2 MiB, but a CAR file may contain them.
+     */
+    static final int MAX_BLOCK_BYTES = 8 << 20;
+    /** Beyond this size, one fsync at the end is cheaper than the write-ahead log; see {@link #putUnlogged}. */
+    public static final long BULK_BYTES = 4L << 20;
+
+    private final Datastore datastore;
+    private final StorageLimit limit;
+    private final Consumer<Cid> onNewBlock;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final DamageRegistry damage;
+    private final BlockReader reader;
+    private final GcHolds holds;
+    private final PendingPinHolds pendingPins;
+    private volatile boolean closed;
+    /** Rolls back the rows of blocks whose write failed; it stays pending until the disk has space for that. */
+    private @Nullable Runnable undo;
+
+    /** Whether there may be blocks that a crash would lose. */
+    private volatile boolean unsynced;
+
+    private volatile long bytes;
+    private volatile long blocks;
+
+    /**
+     * Opens the blocks of a datastore and releases the holds of adds and pins that the last run left unfinished.
+     *
+     * @param limit the storage limit
+     * @param news notified of every new block, on the thread that stored it
+     */
+    public Blockstore(
+            Datastore datastore, StorageLimit limit, DamageRegistry damage, LongSupplier nanoTime, Consumer<Cid> news) {
+        this.datastore = datastore;
+        this.limit = limit;
+        this.damage = damage;
+        this.onNewBlock = news;
+        reader = new BlockReader(datastore, damage, lock, () -> unsynced);
+        holds = new GcHolds(datastore, lock);
+        pendingPins = new PendingPinHolds(datastore, nanoTime, lock);
+        StoredTotals totals = StoredTotals.load(datastore);
+        bytes = totals.bytes();
+        blocks = totals.blocks();
+        datastore.write(
+                new WriteBatch()
+                        .deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))
+                        .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
+                Durability.LATER);
+        dropUnsynced();
+    }
+
+    /** Deletes blocks left unsynced by a crash. No pin needs them, and their data may be missing. */
+    private void dropUnsynced() {
+        UnsyncedBlockRows.forEach(datastore, (batch, row) -> {
+            Multihash hash = NodeRows.hashOf(row.key());
+            bytes -= NodeRows.entry(row.value()).bytes();
+            blocks--;
+            batch.delete(Space.BLOCKS, hash.bytes())
+                    .delete(Space.NODE, row.key())
+                    .put(Space.NODE, NodeRows.STAT, NodeRows.stat(bytes, blocks));
+        });
+    }
+
+    public Datastore datastore() {
+        return datastore;
+    }
+
+    /** The size of all blocks and its limit, which is {@code storage_max} or less if the disk lacks the free space. */
+    public RepoStat stat() {
+        return limit.stat(bytes, datastore.availableBytes());
+    }
+
+    /** The problem that is reported while the storage limit is reached. */
+    public List<Problem> problems() {
+        return limit.problems(bytes);
+    }
+
+    /** The number of stored blocks. */
+    public long count() {
+        return blocks;
+    }
+
+    /** The local block; null if it is absent or damaged. */
+    public byte @Nullable [] get(Cid cid) {
+        byte[] data = stored(cid);
+        return data == null && EmptyDirectory.is(cid) ? EmptyDirectory.block() : data;
+    }
+
+    private byte @Nullable [] stored(Cid cid) {
+        Multihash hash = cid.multihash();
+        if (hash.code() == Multihash.IDENTITY) {
+            return hash.digest();
+        }
+        return damage.hasBlock(hash) ? null : reader.read(hash, true);
+    }
+
+    /** As {@link #get}, but compares the hash, and reads a damaged block too: its file may have been restored. */
+    public byte @Nullable [] verify(Multihash hash) {
+        byte[] data = reader.read(hash, false);
+        if (data != null && damage.hasBlock(hash)) {
+            damage.removeBlock(hash);
+            onNewBlock.accept(Cid.v1(Cid.RAW, hash));
+        }
+        return data;
+    }
+
+    /** Returns the entry of a local block without reading its data; null if it is absent or known to be damaged. */
+    public @Nullable Entry entry(Multihash hash) {
+        return damage.hasBlock(hash) ? null : reader.entry(hash);
+    }
+
+    /** The entry of a block even if it is damaged. */
+    public @Nullable Entry recordedEntry(Multihash hash) {
+        return reader.entry(hash);
+    }
+
+    public boolean contains(Cid cid) {
+        return cid.multihash().code() == Multihash.IDENTITY || entry(cid.multihash()) != null || EmptyDirectory.is(cid);
+    }
+
+    /** All local blocks as raw CIDs, damaged ones included. */
+    public Cursor<Cid> list() {
+        return list(null);
+    }
+
+    /** Lists the local blocks that follow {@code after}, or all if it is null. */
+    public Cursor<Cid> list(@Nullable Cid after) {
+        byte[] from = after == null ? NodeRows.from(NodeRows.BLOCK) : NodeRows.after(NodeRows.block(after.multihash()));
+        return ReadableRows.of(datastore, from, row -> Cid.v1(Cid.RAW, NodeRows.hashOf(row.key())));
+    }
+
+    /** Makes all stored blocks durable. */
+    public void sync() {
+        syncUnlogged();
+        datastore.sync();
+    }
+
+    /** Makes the blocks from {@link #putUnlogged} durable; does nothing if there are none. */
+    public void syncUnlogged() {
+        if (!unsynced) {
+            return;
+        }
+        lock.lock();
+        try {
+            checkOpen();
+            undoRefused();
+            datastore.sync();
+            checkOpen();
+            UnsyncedBlockRows.forEach(
+                    datastore,
+                    (batch, row) -> batch.put(Space.NODE, NodeRows.block(NodeRows.hashOf(row.key())), row.value())
+                            .delete(Space.NODE, row.key()));
+            unsynced = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Stores blocks atomically. Blocks that already exist are verified, and replaced if they are damaged.
+     *
+     * @param kept the hold that protects them from garbage collection; null for none
+     * @throws ClusterException {@code STORAGE} if they exceed the limit, in which case none is stored
+     */
+    public void put(Iterable<Block> all, @Nullable HeldBlocks kept) {
+        put(all, kept, false);
+    }
+
+    /** Stores bulk data without the write-ahead log; {@link #sync} makes it durable. */
+    public void putUnlogged(Iterable<Block> all, @Nullable HeldBlocks kept) {
+        put(all, kept, true);
+    }
+
+    private void put(Iterable<Block> all, @Nullable HeldBlocks kept, boolean isUnlogged) {
+        List<Block> damaged = write(all, kept, isUnlogged).stream()
+                .filter(block -> stored(block.cid()) == null)
+                .toList();
+        if (!damaged.isEmpty()) {
+            write(damaged, kept, false);
+        }
+    }
+
+    /** Returns the blocks that already existed and are new to {@code kept}. */
+    private List<Block> write(Iterable<Block> all, @Nullable HeldBlocks kept, boolean isUnlogged) {
+        List<Block> present = new ArrayList<>();
+        WriteBatch batch = new WriteBatch();
+        WriteBatch unlogged = new WriteBatch();
+        Set<Multihash> fresh = new HashSet<>();
+        long freshBytes = 0;
+        // Checksums are computed outside the lock, which all adds and pins share.
+        List<byte[]> entries = new ArrayList<>();
+        all.forEach(block -> entries.add(NodeRows.entry(block.cid(), block.data())));
+        Iterator<byte[]> entry = entries.iterator();
+        lock.lock();
+        try {
+            checkOpen();
+            undoRefused();
+            for (Block block : all) {
+                Multihash hash = block.cid().multihash();
+                byte[] row = entry.next();
+                if (hash.code() == Multihash.IDENTITY) {
+                    continue;
+                }
+                boolean first = holds.hold(kept, block.cid());
+                if (damage.hasBlock(hash)) {
+                    replace(block);
+                    continue;
+                }
+                if (reader.entry(hash) != null) {
+                    if (first) {
+                        present.add(block);
+                    }
+                    continue;
+                }
+                if (!fresh.add(hash)) {
+                    continue;
+                }
+                byte[] data = block.data();
+                limit.check(block, bytes, freshBytes + data.length);
+                freshBytes += data.length;
+                (isUnlogged ? unlogged : batch).put(Space.BLOCKS, hash.bytes(), data);
+                batch.put(Space.NODE, isUnlogged ? NodeRows.unsynced(hash) : NodeRows.block(hash), row);
+            }
+            // the rows come first, because after a crash they show which blocks may exist
+            count(batch, freshBytes, fresh.size());
+            if (!unlogged.isEmpty()) {
+                writeUnlogged(unlogged, fresh, freshBytes);
+            }
+        } finally {
+            lock.unlock();
+        }
+        for (Block block : all) {
+            if (fresh.contains(block.cid().multihash())) {
+                onNewBlock.accept(block.cid());
+            }
+        }
+        return present;
+    }
+
+    /** After closing, the rows of unsynced blocks may belong to a successor. Called under the lock. */
+    private void checkOpen() {
+        if (closed) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the IPFS node was stopped while it stored blocks; try again");
+        }
+    }
+
+    /** Overwrites a damaged block; neither {@code storage_max} nor a full disk prevents it. Called under the lock. */
+    private void replace(Block block) {
+        Multihash hash = block.cid().multihash();
+        boolean isCounted = reader.entry(hash) != null;
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS)
+                .put(Space.BLOCKS, hash.bytes(), block.data())
+                .put(Space.NODE, NodeRows.block(hash), NodeRows.entry(block.cid(), block.data()))
+                .delete(Space.NODE, NodeRows.unsynced(hash));
+        count(batch, isCounted ? 0 : block.data().length, isCounted ? 0 : 1);
+        damage.removeBlock(hash);
+        onNewBlock.accept(block.cid());
+    }
+
+    /** Writes blocks whose rows are already written and counted. Called under the lock. */
+    private void writeUnlogged(WriteBatch unlogged, Set<Multihash> hashes, long theirBytes) {
+        unsynced = true;
+        undo = () -> {
+            WriteBatch rows = new WriteBatch();
+            hashes.forEach(hash -> rows.delete(Space.NODE, NodeRows.unsynced(hash)));
+            count(rows, -theirBytes, -hashes.size());
+        };
+        datastore.write(unlogged, Durability.UNLOGGED);
+        undo = null;
+    }
+
+    /** Called under the lock. */
+    private void undoRefused() {
+        if (undo != null) {
+            undo.run();
+            undo = null;
+        }
+    }
+
+    /** Writes a batch together with the updated totals. Called under the lock. */
+    private void count(WriteBatch batch, long moreBytes, long moreBlocks) {
+        if (moreBlocks < 0) {
+            batch.purpose(Purpose.MAKING_ROOM);
+        }
+        if (moreBlocks != 0) {
+            batch.put(Space.NODE, NodeRows.STAT, NodeRows.stat(bytes + moreBytes, blocks + moreBlocks));
+        }
+        datastore.write(batch, Durability.LATER);
+        bytes += moreBytes;
+        blocks += moreBlocks;
+    }
+
+    public GcHolds holds() {
+        return holds;
+    }
+
+    public PendingPinHolds pendingPins() {
+        return pendingPins;
+    }
+
+    public DamageRegistry damage() {
+        return damage;
+    }
+
+    /** Deletes a damaged block, provided that no pin needs any damaged block and no add or pin is running. */
+    public void dropIfUnneeded(Multihash hash) {
+        lock.lock();
+        try {
+            if (!closed && holds.isEmpty() && damage.hasBlock(hash) && damage.affectsNoPin()) {
+                Entry entry = reader.entry(hash);
+                WriteBatch batch = delete(new WriteBatch(), hash).delete(Space.NODE, NodeRows.unsynced(hash));
+                count(batch, entry == null ? 0 : -entry.bytes(), entry == null ? 0 : -1);
+                damage.removeBlock(hash);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static WriteBatch delete(WriteBatch batch, Multihash hash) {
+        return batch.delete(Space.BLOCKS, hash.bytes()).delete(Space.NODE, NodeRows.block(hash));
+    }
+
+    /**
+     * Removes and returns the candidates that are unmarked and await no pin. Only during a garbage collection.
+     *
+     * @param awaitedOnes receives the blocks that are kept only because their pin is pending
+     */
+    public List<Cid> sweep(List<Cid> candidates, MarkFilter marks, Consumer<Entry> awaitedOnes) {
+        WriteBatch batch = new WriteBatch();
+        List<Cid> removed = new ArrayList<>();
+        List<Entry> spared = new ArrayList<>();
+        long lessBytes = 0;
+        lock.lock();
+        try {
+            if (closed) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE, "the IPFS node was stopped during the garbage collection; run it again");
+            }
+            for (Cid cid : candidates) {
+                Entry entry = marks.spares(cid.multihash()) ? null : reader.syncedEntry(cid.multihash());
+                if (entry != null && pendingPins.isPending(cid)) {
+                    spared.add(entry);
+                } else if (entry != null) {
+                    delete(batch, cid.multihash());
+                    lessBytes += entry.bytes();
+                    removed.add(cid);
+                }
+            }
+            count(batch, -lessBytes, -removed.size());
+            removed.forEach(cid -> damage.removeBlock(cid.multihash()));
+        } finally {
+            lock.unlock();
+        }
+        spared.forEach(awaitedOnes);
+        return removed;
+    }
+
+    /** Rejects further writes, because work that is still running cannot see the holds of a successor. */
+    public void close() {
+        closed = true;
+        holds.close();
+    }
+
+    /** Waits for a write that began before {@link #close}. */
+    public void awaitWrites() {
+        lock.lock();
+        lock.unlock();
+    }
+}

@@ -1,0 +1,144 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.blockstore;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * Protects the blocks of running adds and pins from garbage collection. Thread-safe; changes take the write lock of the
+ * blockstore.
+ */
+public final class GcHolds {
+    private final Datastore datastore;
+    private final Lock lock;
+    private final Set<HeldBlocks> openHolds = new HashSet<>();
+    private long nextId;
+    private boolean collecting;
+    private volatile boolean closed;
+    private @Nullable MarkFilter marks;
+
+    GcHolds(Datastore datastore, Lock gate) {
+        this.datastore = datastore;
+        this.lock = gate;
+    }
+
+    /** Opens a new hold, which the caller must close. */
+    public HeldBlocks open() {
+        lock.lock();
+        try {
+            HeldBlocks kept = new HeldBlocks(this, nextId++);
+            openHolds.add(kept);
+            return kept;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Holds a block, stored or not. If it exists after this call, no garbage collection removes it. Returns whether it
+     * is new to {@code kept}.
+     */
+    public boolean hold(@Nullable HeldBlocks kept, Cid cid) {
+        lock.lock();
+        try {
+            if (marks != null) {
+                marks.add(cid.multihash());
+            }
+            return kept == null || kept.add(cid.toV1(), datastore);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether no add or pin is running. Called under the lock. */
+    boolean isEmpty() {
+        return openHolds.isEmpty();
+    }
+
+    /** Stops modifying rows, because a successor numbers its holds from zero again. */
+    void close() {
+        closed = true;
+    }
+
+    /** Releases the blocks of a hold. */
+    void release(HeldBlocks kept) {
+        lock.lock();
+        try {
+            if (openHolds.remove(kept) && !closed) {
+                kept.clear(datastore);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Registers the start of a garbage collection.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} if one is already running
+     */
+    public void beginCollection() {
+        lock.lock();
+        try {
+            if (collecting) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "a garbage collection of this IPFS node is already running; wait until it ends");
+            }
+            collecting = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Marks the blocks that are held now, and every block that is stored or held from now on. The pins must be listed
+     * after this call, because a hold is released only after its pin has been written.
+     */
+    public void markInto(MarkFilter filter) {
+        lock.lock();
+        try {
+            marks = filter;
+            openHolds.forEach(kept -> kept.recent().forEach(v1 -> filter.add(v1.multihash())));
+        } finally {
+            lock.unlock();
+        }
+        try (Cursor<Row> rows = datastore.scan(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                filter.add(NodeRows.cidOfKept(row.key()).multihash());
+            }
+        }
+    }
+
+    public void endCollection() {
+        lock.lock();
+        try {
+            collecting = false;
+            marks = null;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

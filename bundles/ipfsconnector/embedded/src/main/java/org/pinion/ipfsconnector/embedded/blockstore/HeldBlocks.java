@@ -1,0 +1,111 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.blockstore;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
+
+/**
+ * The blocks that one running add or pin protects from garbage collection. The newest are in memory and the rest in the
+ * datastore, so memory use is bounded. Guarded by the write lock of the blockstore.
+ */
+public final class HeldBlocks implements Keep {
+    /** The number of blocks that are kept in memory before they are written as rows. */
+    private static final int MAX_RECENT = 4096;
+
+    private static final int MAX_GROUP = 1024;
+
+    private final GcHolds holds;
+    private final long id;
+    private final Set<Cid> recent = new HashSet<>();
+    private boolean spilled;
+
+    HeldBlocks(GcHolds holds, long id) {
+        this.holds = holds;
+        this.id = id;
+    }
+
+    /** Adds a block and returns whether it is new. */
+    boolean add(Cid v1, Datastore datastore) {
+        if (recent.contains(v1) || (spilled && datastore.contains(Space.NODE, NodeRows.kept(id, v1)))) {
+            return false;
+        }
+        recent.add(v1);
+        if (recent.size() >= MAX_RECENT) {
+            spill(datastore);
+        }
+        return true;
+    }
+
+    /** Writes the blocks in memory as rows. */
+    void spill(Datastore datastore) {
+        if (recent.isEmpty()) {
+            return;
+        }
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        recent.forEach(v1 -> batch.put(Space.NODE, NodeRows.kept(id, v1), NodeRows.NOTHING));
+        datastore.write(batch, Datastore.Durability.LATER);
+        recent.clear();
+        spilled = true;
+    }
+
+    /** Passes all blocks to the consumer in batches. No block may be added meanwhile. */
+    public void forEach(Datastore datastore, Consumer<List<Cid>> groups) {
+        List<Cid> some = new ArrayList<>(recent);
+        if (spilled) {
+            try (Cursor<Row> rows = datastore.scan(Space.NODE, NodeRows.keptBy(id), NodeRows.keptBy(id + 1))) {
+                for (Row row = rows.next(); row != null; row = rows.next()) {
+                    some.add(NodeRows.cidOfKept(row.key()));
+                    if (some.size() >= MAX_GROUP) {
+                        groups.accept(some);
+                        some = new ArrayList<>();
+                    }
+                }
+            }
+        }
+        groups.accept(some);
+    }
+
+    /** Removes all blocks from this hold. */
+    void clear(Datastore datastore) {
+        recent.clear();
+        if (spilled) {
+            datastore.write(
+                    new WriteBatch().deleteRange(Space.NODE, NodeRows.keptBy(id), NodeRows.keptBy(id + 1)),
+                    Datastore.Durability.LATER);
+            spilled = false;
+        }
+    }
+
+    Set<Cid> recent() {
+        return recent;
+    }
+
+    @Override
+    public void close() {
+        holds.release(this);
+    }
+}

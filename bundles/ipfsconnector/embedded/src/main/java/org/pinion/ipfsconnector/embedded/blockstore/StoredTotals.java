@@ -1,0 +1,55 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.blockstore;
+
+import java.nio.ByteBuffer;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
+import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
+
+/** The total size and number of blocks, as read when the datastore is opened. */
+record StoredTotals(long bytes, long blocks) {
+    /** Reads the totals, or recounts the block entries if their row is corrupt. */
+    static StoredTotals load(Datastore datastore) {
+        try {
+            byte[] stat = datastore.get(Space.NODE, NodeRows.STAT);
+            if (stat == null) {
+                return new StoredTotals(0, 0);
+            }
+            ByteBuffer in = ByteBuffer.wrap(stat);
+            return new StoredTotals(in.getLong(), in.getLong());
+        } catch (CorruptDataException corrupt) {
+            return recount(datastore);
+        }
+    }
+
+    private static StoredTotals recount(Datastore datastore) {
+        long bytes = 0;
+        long blocks = 0;
+        for (byte prefix : new byte[] {NodeRows.BLOCK, NodeRows.UNSYNCED}) {
+            try (Cursor<Entry> all =
+                    ReadableRows.of(datastore, NodeRows.from(prefix), row -> NodeRows.entry(row.value()))) {
+                for (Entry entry = all.next(); entry != null; entry = all.next()) {
+                    bytes += entry.bytes();
+                    blocks++;
+                }
+            }
+        }
+        return new StoredTotals(bytes, blocks);
+    }
+}

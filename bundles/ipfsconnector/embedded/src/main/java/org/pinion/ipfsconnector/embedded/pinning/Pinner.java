@@ -1,0 +1,252 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.pinning;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
+import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
+import org.pinion.ipfsconnector.embedded.pinstore.PinHealth;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipfsconnector.embedded.providing.ProvideScheduler;
+import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.libp2p.api.Registration;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.informer.InformerTicks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates pins: fetches the missing blocks, then writes the pin record. Runs on worker threads, one for each pin. */
+public final class Pinner {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+    private static final int MAX_ORIGINS = 10;
+    /** The number of links in a full node of a shard. */
+    private static final int SHARD_NODE_LINKS = 5984;
+
+    /** Background repairs share a few workers, so each times out sooner than a pin. */
+    private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Blockstore blocks;
+    private final PinStore pins;
+    private final PinHealth health;
+    private final PinRepair repair;
+    private final GroupSync sync;
+    private final IpfsNetwork network;
+    private final PinWalk.Watch watch;
+    private final InformerTicks ticks;
+    private final ProvideScheduler provider;
+    private final AtomicInteger walks = new AtomicInteger();
+    private final Map<Cid, PinWalk> running = new ConcurrentHashMap<>();
+
+    public Pinner(
+            Blockstore blocks,
+            PinStore pins,
+            PinHealth health,
+            IpfsNetwork network,
+            PinWalk.Watch watch,
+            InformerTicks ticks,
+            ProvideScheduler announcements) {
+        this.provider = announcements;
+        this.blocks = blocks;
+        this.pins = pins;
+        this.health = health;
+        this.sync = new GroupSync(blocks.datastore());
+        this.network = network;
+        this.watch = watch;
+        this.ticks = ticks;
+        repair = new PinRepair(blocks, pins, health, this::newWalk);
+    }
+
+    private PinWalk newWalk(HeldBlocks kept, PinWalk.Watch how, BooleanSupplier calledOff) {
+        return new PinWalk(blocks, network.exchange(), kept, how, walks, calledOff);
+    }
+
+    /**
+     * Creates a pin, or repairs it if it is damaged.
+     *
+     * @param result completes when the pin is durable; completing it earlier cancels the walk
+     */
+    public void pin(Pin pin, CompletableFuture<Void> result) {
+        Cid cid = pin.cid();
+        int depth = pin.maxDepth();
+        boolean isNew = !pins.status(cid, depth).isPinned(depth);
+        long epoch = blocks.damage().epoch();
+        try {
+            if (isNew || blocks.pendingPins().isPending(cid)) {
+                walk(pin, isNew, result);
+            }
+            if (!result.isDone()
+                    && health.isDamaged(cid, epoch != blocks.damage().epoch())) {
+                repair(pin, result);
+            }
+        } catch (InterruptedException stopped) {
+            throw stopped(cid, stopped);
+        }
+        Runnable synced = pins.beforeSync(cid);
+        CompletableFuture<Void> durable = new CompletableFuture<>();
+        durable.whenComplete((none, failure) -> {
+            if (failure == null) {
+                synced.run();
+                result.complete(null);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        sync.request(durable); // also for an existing pin, whose write may not be synced yet
+    }
+
+    /** Also walks an existing pin whose content was added again, in order to release the holds of that add. */
+    private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result) throws InterruptedException {
+        Cid cid = pin.cid();
+        int depth = pin.maxDepth();
+        int deep = depth;
+        ticks.tick();
+        Registration origins = dial(pin.options().origins());
+        try (HeldBlocks kept = blocks.holds().open()) {
+            long epoch = blocks.damage().epoch();
+            PinWalk walk = newWalk(kept, watch, result::isDone);
+            if (isNew) {
+                walk.limitDepth();
+            }
+            watch(cid, walk, result);
+            walk.run(cid, depth);
+            if (pin.type() == PinType.SHARD && depth == 1 && !result.isDone() && isIndex(cid)) {
+                // such a shard has two levels of links, although its pin has depth 1, as in the reference
+                deep = 2;
+                walk.run(cid, deep);
+            }
+            if (epoch != blocks.damage().epoch()) {
+                walkAgain(new Root(cid, deep), result);
+            }
+            // a concurrent add may have stored some of the blocks without syncing them
+            blocks.syncUnlogged();
+            if (!isNew || pins.put(cid, deep, result::isDone)) {
+                blocks.damage().pinAdded(epoch);
+                LOG.debug("pinned cid={} depth={}", cid, deep);
+                blocks.pendingPins().pinned(cid, kept);
+                provider.pinned(blocks, cid, kept);
+            }
+        } finally {
+            origins.close();
+            ticks.tick();
+        }
+    }
+
+    /** Fetches blocks that were found damaged after the first walk had passed them. */
+    private void walkAgain(Root root, CompletableFuture<Void> result) throws InterruptedException {
+        try (HeldBlocks kept = blocks.holds().open()) {
+            PinWalk walk = newWalk(kept, watch, result::isDone);
+            watch(root.cid(), walk, result);
+            walk.run(root.cid(), root.depth());
+        }
+    }
+
+    private void watch(Cid cid, PinWalk walk, CompletableFuture<Void> result) {
+        running.put(cid, walk);
+        result.whenComplete((none, failure) -> {
+            running.remove(cid, walk);
+            walk.wake();
+        });
+    }
+
+    private void repair(Pin pin, CompletableFuture<Void> result) throws InterruptedException {
+        Cid cid = pin.cid();
+        Registration origins = dial(pin.options().origins());
+        try {
+            repair.run(cid, watch, result::isDone, walk -> watch(cid, walk, result));
+        } finally {
+            origins.close();
+        }
+        if (!result.isDone() && pins.depth(cid) == null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, cid + " was unpinned during its repair; pin it again");
+        }
+    }
+
+    /** Repairs a damaged pin unless a repair is running; never creates a pin. Fails as {@link PinRepair#run} does. */
+    public void repairInBackground(Cid cid) {
+        if (repair.isRunning(cid)) {
+            return;
+        }
+        Duration patience = watch.patience().compareTo(BACKGROUND_TIMEOUT) < 0 ? watch.patience() : BACKGROUND_TIMEOUT;
+        try {
+            repair.run(cid, new PinWalk.Watch(patience, watch.nanoTime(), watch.search()), () -> false, walk -> {});
+        } catch (InterruptedException stopped) {
+            throw stopped(cid, stopped);
+        }
+    }
+
+    /** Removes a pin, damaged or not; does nothing if there is none. */
+    public void unpin(Cid cid) {
+        pins.remove(cid);
+        health.forgetIfUnpinned(cid);
+        repair.wake(cid);
+    }
+
+    private static ClusterException stopped(Cid cid, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE, "pinning " + cid + " was stopped: the IPFS node is closing", cause);
+    }
+
+    /** How long the running pin of a CID has waited for a block; zero if none is running. */
+    public Duration waits(Cid cid) {
+        PinWalk walk = running.get(cid);
+        return walk == null ? Duration.ZERO : walk.waits();
+    }
+
+    /** Whether a shard has so many blocks that its links are in nodes of their own. */
+    private boolean isIndex(Cid shard) {
+        if (shard.codec() != Cid.DAG_CBOR) {
+            return false;
+        }
+        Iterator<Cid> links = DagCbor.links(fetched(shard)).iterator();
+        Cid first = links.hasNext() ? links.next() : shard;
+        if (first.codec() != Cid.DAG_CBOR || first.equals(shard)) {
+            return false;
+        }
+        byte[] below = fetched(first);
+        try {
+            return DagCbor.decodeLinks(below).size() == SHARD_NODE_LINKS;
+        } catch (IllegalArgumentException otherData) {
+            return false;
+        }
+    }
+
+    /** Fails for a damaged block, because mistaking an index for a plain shard would leave its content unpinned. */
+    private byte[] fetched(Cid cid) {
+        byte[] data = blocks.get(cid);
+        if (data == null) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE, "block " + cid + " became unreadable while it was being pinned; try again");
+        }
+        return data;
+    }
+
+    private Registration dial(List<Multiaddr> origins) {
+        return network.connectOrigins(origins.subList(0, Math.min(origins.size(), MAX_ORIGINS)));
+    }
+}

@@ -1,0 +1,208 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.pinstore;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+
+/** Decides which pins count as complete, and records the findings of scans. Thread-safe; methods block on disk I/O. */
+public final class PinHealth {
+    public static final String UNREADABLE_PINS = "records of the IPFS node's pins are corrupt";
+
+    /** The maximum number of blocks that a status request walks while damage is unlocated. */
+    private static final int MAX_STATUS_BLOCKS = 20_000;
+
+    private static final int MAX_REPORTED_PINS = 10;
+
+    private final Blockstore blocks;
+    private final PinStore pins;
+    private final DamageRegistry damage;
+    private final InstantSource clock;
+    private final Map<Cid, Problem> unsupportedPins = new ConcurrentHashMap<>();
+    private final Map<Cid, Problem> codecFaults = new ConcurrentHashMap<>();
+    private volatile @Nullable Instant unreadableSince;
+
+    public PinHealth(Blockstore blocks, PinStore pins, InstantSource clock) {
+        this.blocks = blocks;
+        this.pins = pins;
+        this.damage = blocks.damage();
+        this.clock = clock;
+    }
+
+    /**
+     * Returns the pin status of a CID; a damaged pin is unpinned. Other peers delete their copies based on this result.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} for a large pin, or one whose codec is missing, while it is unknown
+     *     whether damage affects it
+     */
+    public IpfsPinStatus status(Cid cid, int wantedDepth) {
+        IpfsPinStatus status = pins.status(cid, wantedDepth);
+        if (status == IpfsPinStatus.UNPINNED || isDamaged(cid, false, MAX_STATUS_BLOCKS)) {
+            return IpfsPinStatus.UNPINNED;
+        }
+        pins.awaitDurable(cid);
+        return status;
+    }
+
+    /** The pins of those kinds that are not known to be damaged. */
+    public Cursor<IpfsPin> list(Set<IpfsPinStatus> kinds) {
+        return pins.list(kinds).filter(pin -> !damage.hasPin(pin.cid()));
+    }
+
+    /** Whether a pin needs repair. It is walked if it is {@code suspect} or if damage is unlocated. */
+    public boolean isDamaged(Cid cid, boolean suspect) {
+        return isDamaged(cid, suspect, Long.MAX_VALUE);
+    }
+
+    private boolean isDamaged(Cid cid, boolean suspect, long maxBlocks) {
+        // in this order: an audit records the pin before it ends
+        boolean uncertain = suspect || damage.isUnlocated();
+        if (damage.hasPin(cid)) {
+            return true;
+        }
+        Integer depth = uncertain ? pins.depth(cid) : null;
+        if (depth == null) {
+            return false;
+        }
+        AtomicLong left = new AtomicLong(maxBlocks);
+        PinScan scan = new PinScan(blocks, block -> {
+            if (left.decrementAndGet() < 0) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "the IPFS node has damaged blocks and is still checking whether " + cid
+                                + " needs them; try again later");
+            }
+        });
+        PinScan.Result result = scan(scan, new Root(cid, depth));
+        if (result.damaged().isEmpty() && result.codecFault() != null) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the IPFS node has damaged blocks and cannot check whether " + cid + " needs them, because "
+                            + result.codecFault() + "; install a working bundle with that codec");
+        }
+        return !result.damaged().isEmpty();
+    }
+
+    private PinScan.Result scan(PinScan scan, Root root) {
+        PinScan.Result result = scan.scan(root);
+        if (!result.damaged().isEmpty()) {
+            ifStillPinned(root, () -> damage.addPin(root.cid(), result.damaged().get(0)));
+        }
+        recordCodecFault(root, result);
+        String oddity = result.oddity();
+        if (oddity != null && unsupportedPins.size() < MAX_REPORTED_PINS) {
+            String text = "pin " + root.cid() + " cannot be exported, or fetched by another peer: " + oddity
+                    + "; its blocks are kept; pin its parts instead";
+            ifStillPinned(
+                    root,
+                    () -> unsupportedPins.putIfAbsent(
+                            root.cid(), new Problem("ipfs-pin-unsupported", text, clock.instant())));
+        }
+        return result;
+    }
+
+    private void recordCodecFault(Root root, PinScan.Result result) {
+        if (result.codecFault() == null) {
+            codecFaults.remove(root.cid());
+        } else if (codecFaults.size() < MAX_REPORTED_PINS) {
+            String text = "pin " + root.cid() + " cannot be checked, so garbage collection removes nothing: "
+                    + result.codecFault() + "; install a working bundle with that codec, then run \"ipfs gc\"";
+            Problem problem = new Problem("ipfs-codec-missing", text, clock.instant());
+            ifStillPinned(root, () -> codecFaults.putIfAbsent(root.cid(), problem));
+        }
+    }
+
+    /** Walks every pin and records its defects; returns false if pin records were unreadable. */
+    public boolean scanAll(PinScan scan, BiConsumer<Root, PinScan.Result> results) {
+        AtomicBoolean unreadable = new AtomicBoolean();
+        try (Cursor<Root> roots = pins.list(() -> unreadable.set(true))) {
+            for (Root root = roots.next(); root != null; root = roots.next()) {
+                results.accept(root, scan(scan, root));
+            }
+        }
+        if (!unreadable.get()) {
+            unreadableSince = null;
+        } else if (unreadableSince == null) {
+            unreadableSince = clock.instant();
+        }
+        return !unreadable.get();
+    }
+
+    /** Records that a check that began in the given {@link org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry#epoch} read every block of the pin. */
+    public void repaired(Root root, long checkedIn) {
+        ifStillPinned(root, () -> damage.pinRepaired(root.cid(), checkedIn));
+    }
+
+    /** A walk can outlast its pin, whose blocks may then have been collected. */
+    private void ifStillPinned(Root root, Runnable action) {
+        pins.locked(root.cid(), () -> {
+            if (Integer.valueOf(root.depth()).equals(pins.depth(root.cid()))) {
+                action.run();
+            }
+        });
+    }
+
+    /** Drops the findings about a CID that is no longer pinned. */
+    public void forgetIfUnpinned(Cid cid) {
+        if (!damage.hasPin(cid) && !unsupportedPins.containsKey(cid) && !codecFaults.containsKey(cid)) {
+            return;
+        }
+        pins.locked(cid, () -> {
+            if (pins.depth(cid) == null) {
+                damage.forgetPin(cid);
+                unsupportedPins.remove(cid);
+                codecFaults.remove(cid);
+            }
+        });
+    }
+
+    /** The problems of damaged, unsupported and unreadable pins. Never blocks. */
+    public List<Problem> problems() {
+        List<Problem> all = new ArrayList<>(damage.problems());
+        unsupportedPins.values().stream()
+                .min(Comparator.comparing(Problem::since))
+                .ifPresent(all::add);
+        codecFaults.values().stream().min(Comparator.comparing(Problem::since)).ifPresent(all::add);
+        Instant since = unreadableSince;
+        if (since != null) {
+            all.add(new Problem(
+                    "ipfs-pins-unreadable",
+                    UNREADABLE_PINS
+                            + ", so garbage collection removes nothing; check this disk. If \"recover\" does not"
+                            + " end this, stop the peer and run \"ipfs-cluster-service salvage\"",
+                    since));
+        }
+        return all;
+    }
+}

@@ -1,0 +1,228 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.pinstore;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+
+/**
+ * Stores the node's pin records. A CID has at most one, and a new one replaces it. Thread-safe; methods block on disk
+ * I/O. Changes are durable on return, except for {@link #put}.
+ */
+public final class PinStore {
+    /** The depth of a recursive pin. */
+    public static final int ALL = -1;
+
+    private static final int STRIPES = 64;
+
+    private final Datastore datastore;
+    private final Lock[] stripes = new Lock[STRIPES];
+
+    /** Pins that are written but not yet durable, each with a token of its write. */
+    private final Map<Cid, Object> unsynced = new ConcurrentHashMap<>();
+
+    public PinStore(Datastore datastore) {
+        this.datastore = datastore;
+        for (int i = 0; i < STRIPES; i++) {
+            stripes[i] = new ReentrantLock();
+        }
+    }
+
+    /** Returns the depth of a pin ({@link #ALL}, or 0 for the root only), or null if the CID is not pinned. */
+    public @Nullable Integer depth(Cid cid) {
+        byte[] value = row(cid);
+        return value == null ? null : NodeRows.depth(value);
+    }
+
+    /** A corrupt row counts as no pin, so that pinning again replaces it. */
+    private byte @Nullable [] row(Cid cid) {
+        try {
+            return datastore.get(Space.NODE, NodeRows.pin(cid));
+        } catch (CorruptDataException corrupt) {
+            return null;
+        }
+    }
+
+    /** Returns when the pin of a CID, if there is one, is durable. */
+    void awaitDurable(Cid cid) {
+        if (unsynced.containsKey(cid)) {
+            Runnable synced = beforeSync(cid);
+            datastore.sync();
+            synced.run();
+        }
+    }
+
+    /** Returns what to run once a sync that begins after this call has succeeded. */
+    public Runnable beforeSync(Cid cid) {
+        // the lock waits for a write in progress
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            Object token = unsynced.get(cid);
+            return token == null ? () -> {} : () -> unsynced.remove(cid, token);
+        } finally {
+            stripe.unlock();
+        }
+    }
+
+    /** Runs an action while the pin of a CID cannot change. */
+    void locked(Cid cid, Runnable action) {
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            action.run();
+        } finally {
+            stripe.unlock();
+        }
+    }
+
+    /** Returns the status of a CID for a pin of the given depth. A recursive pin does not count as a direct one. */
+    public IpfsPinStatus status(Cid cid, int wantedDepth) {
+        Integer depth = depth(cid);
+        if (depth == null || (depth == 0) != (wantedDepth == 0)) {
+            return IpfsPinStatus.UNPINNED;
+        }
+        if (depth == 0) {
+            return IpfsPinStatus.DIRECT;
+        }
+        boolean deepEnough = depth < 0 || (wantedDepth > 0 && depth >= wantedDepth);
+        return deepEnough ? IpfsPinStatus.RECURSIVE : IpfsPinStatus.UNPINNED;
+    }
+
+    /**
+     * Writes a pin unless it was cancelled; it becomes durable with the datastore's next sync. It is serialized with
+     * removals of the same CID.
+     */
+    public boolean put(Cid cid, int depth, BooleanSupplier calledOff) {
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            if (calledOff.getAsBoolean()) {
+                return false;
+            }
+            byte[] value = NodeRows.pinned(Math.max(depth, ALL), name(cid));
+            Object earlier = unsynced.put(cid, new Object());
+            try {
+                datastore.write(
+                        new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), value), Durability.LATER);
+            } catch (ClusterException refused) {
+                if (earlier == null) {
+                    unsynced.remove(cid);
+                }
+                throw refused;
+            }
+            return true;
+        } finally {
+            stripe.unlock();
+        }
+    }
+
+    /** The name of a pin; empty if it has none. */
+    public String name(Cid cid) {
+        byte[] value = row(cid);
+        return value == null ? "" : NodeRows.name(value);
+    }
+
+    /** Sets the name of a pin, if it exists. The name is kept when the pin is written again. */
+    public void rename(Cid cid, String name) {
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            byte[] value = row(cid);
+            if (value != null && !NodeRows.name(value).equals(name)) {
+                byte[] named = NodeRows.pinned(NodeRows.depth(value), name);
+                datastore.write(
+                        new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), named), Durability.SYNC);
+            }
+        } finally {
+            stripe.unlock();
+        }
+    }
+
+    /** Removes a pin; does nothing if there is none. */
+    public void remove(Cid cid) {
+        Lock stripe = stripe(cid);
+        stripe.lock();
+        try {
+            byte[] key = NodeRows.pin(cid);
+            if (mayExist(key)) {
+                datastore.write(new WriteBatch().delete(Space.NODE, key), Durability.SYNC);
+            }
+            unsynced.remove(cid);
+        } finally {
+            stripe.unlock();
+        }
+    }
+
+    private boolean mayExist(byte[] key) {
+        try {
+            return datastore.contains(Space.NODE, key);
+        } catch (CorruptDataException corrupt) {
+            return true;
+        }
+    }
+
+    private Lock stripe(Cid cid) {
+        return stripes[Math.floorMod(cid.hashCode(), STRIPES)];
+    }
+
+    /** All readable pins with their depths. */
+    public Cursor<Root> list() {
+        return list(() -> {});
+    }
+
+    /** Lists all readable pins, and runs {@code onUnreadable} for each corrupt row or range of rows. */
+    Cursor<Root> list(Runnable onUnreadable) {
+        return new ReadableRows<>(
+                datastore,
+                NodeRows.from(NodeRows.PIN),
+                row -> new Root(NodeRows.cidOfPin(row.key()), NodeRows.depth(row.value())),
+                onUnreadable);
+    }
+
+    /** The pins of those kinds; each is durable when it is returned. */
+    Cursor<IpfsPin> list(Set<IpfsPinStatus> kinds) {
+        return list().map(root -> {
+                    awaitDurable(root.cid());
+                    return new IpfsPin(root.cid(), root.depth() == 0 ? IpfsPinStatus.DIRECT : IpfsPinStatus.RECURSIVE);
+                })
+                .filter(pin -> kinds.contains(pin.status()));
+    }
+
+    /**
+     * A pin record.
+     *
+     * @param cid the root
+     * @param depth the number of pinned levels below the root, or {@link #ALL}
+     */
+    public record Root(Cid cid, int depth) {}
+}

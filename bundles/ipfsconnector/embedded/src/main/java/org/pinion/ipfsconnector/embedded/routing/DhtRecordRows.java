@@ -1,0 +1,119 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.routing;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.libp2p.api.DhtOptions;
+import org.pinion.libp2p.api.PublicNetwork;
+import org.pinion.libp2p.api.RecordStore;
+import org.pinion.libp2p.api.Routings;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * Stores the records that the node's DHT server holds for other peers. A corrupt row counts as absent, because its
+ * owner republishes it.
+ */
+public final class DhtRecordRows implements RecordStore {
+    private final Supplier<@Nullable Datastore> store;
+
+    /** The supplier returns null while the datastore is unavailable. */
+    DhtRecordRows(Supplier<@Nullable Datastore> store) {
+        this.store = store;
+    }
+
+    /** Returns routings that keep their records in the node's datastore. */
+    public static Routings routings(Routings plain, RoutingChoice choice, Supplier<@Nullable Datastore> store) {
+        boolean expectsWan = choice.bootstrap().stream().anyMatch(DhtRecordRows::isPublicBootstrap);
+        DhtOptions options = new DhtOptions(new DhtRecordRows(store), expectsWan);
+        return (host, settings) -> plain.open(host, settings, options);
+    }
+
+    /** A plain host name does not count, because containers on private networks have host names too. */
+    private static boolean isPublicBootstrap(Multiaddr address) {
+        return PublicNetwork.contains(address) || (address.has("dnsaddr") && PublicNetwork.mayResolve(address));
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        try {
+            return datastore().get(Space.NODE, rowKey(key));
+        } catch (CorruptDataException corrupt) {
+            return null;
+        }
+    }
+
+    @Override
+    public List<Row> scan(byte[] from, byte[] to, int limit) {
+        List<Row> found = new ArrayList<>();
+        try (Cursor<Datastore.Row> rows = datastore().scan(Space.NODE, rowKey(from), rowKey(to))) {
+            while (found.size() < limit) {
+                Datastore.Row row = nextIntact(rows);
+                if (row == null) {
+                    break;
+                }
+                found.add(new Row(Arrays.copyOfRange(row.key(), 1, row.key().length), row.value()));
+            }
+        }
+        return found;
+    }
+
+    private static Datastore.@Nullable Row nextIntact(Cursor<Datastore.Row> rows) {
+        while (true) {
+            try {
+                return rows.next();
+            } catch (CorruptDataException corrupt) {
+                // the cursor continues after the corrupt rows
+            }
+        }
+    }
+
+    @Override
+    public void write(List<byte[]> deleted, List<Row> stored) {
+        // Other peers' records must not use up the disk's reserve, but expired ones can always be deleted.
+        WriteBatch batch = new WriteBatch(deleted.isEmpty() ? Purpose.CONTENT : Purpose.MAKING_ROOM);
+        deleted.forEach(key -> batch.delete(Space.NODE, rowKey(key)));
+        stored.forEach(row -> batch.put(Space.NODE, rowKey(row.key()), row.value()));
+        datastore().write(batch, Durability.LATER);
+    }
+
+    private Datastore datastore() {
+        Datastore current = store.get();
+        if (current == null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the datastore is unavailable");
+        }
+        return current;
+    }
+
+    private static byte[] rowKey(byte[] key) {
+        return ByteBuffer.allocate(1 + key.length)
+                .put(NodeRows.DHT_RECORD)
+                .put(key)
+                .array();
+    }
+}

@@ -1,0 +1,91 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.blockstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.pinion.ipfsconnector.embedded.MemoryStore;
+import org.pinion.ipfsconnector.embedded.TestNode;
+import org.pinion.ipfsconnector.embedded.TestStores;
+import org.pinion.ipld.dag.Block;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.spi.flow.Cursor;
+
+/** What was added waits for its pin, however long the upload takes. */
+class PendingPinHoldsTest {
+    private static final Duration AN_HOUR = Duration.ofMinutes(61);
+
+    private final ManualExecutors executors = new ManualExecutors();
+    private final MemoryStore store = new MemoryStore();
+    private final Blockstore blocks = TestStores.blocks(store, executors::nanoTime);
+
+    private long collect() {
+        return TestStores.collect(blocks, MarkFilter.MAX_BITS);
+    }
+
+    /** The add is acknowledged and in the pin set, but the peer crashes before its node has pinned it. */
+    @Test
+    void anAcknowledgedAddIsNoGarbageAfterACrash() throws Exception {
+        List<Block> file = TestNode.deepFile(4, 20_000);
+        BlockWriter.write(Cursor.of(file), blocks, () -> false);
+        store.crash();
+        Blockstore restarted = TestStores.blocks(store, executors::nanoTime);
+
+        assertThat(TestStores.collect(restarted, MarkFilter.MAX_BITS)).isZero();
+        executors.advance(AN_HOUR.plusMinutes(1));
+        assertThat(TestStores.collect(restarted, MarkFilter.MAX_BITS)).isEqualTo(file.size());
+        assertThat(store.rows('a')).isZero();
+    }
+
+    /** Large adds come as their first megabytes, and then the rest. */
+    @Test
+    void theBeginningOfALongUploadIsNoGarbageBeforeItsEnd() throws Exception {
+        List<Block> file = TestNode.deepFile(1, 20_000);
+        int first = file.size() / 2;
+        BlockWriter.write(Cursor.of(file.subList(0, first)), blocks, () -> false);
+        executors.advance(Duration.ofSeconds(20));
+        Cursor<Block> rest = Cursor.of(file.subList(first, file.size()));
+        BlockWriter.write(
+                rest.map(block -> {
+                    executors.advance(Duration.ofMinutes(2));
+                    return block;
+                }),
+                blocks,
+                () -> collect() > 0);
+
+        assertThat(blocks.count()).isEqualTo(file.size());
+        executors.advance(Duration.ofMinutes(50));
+        assertThat(collect()).isZero();
+        executors.advance(AN_HOUR);
+        assertThat(collect()).as("no pin came").isEqualTo(file.size());
+    }
+
+    @Test
+    void whatOthersUploadMeanwhileKeepsNothing() throws Exception {
+        List<Block> old = TestNode.deepFile(2, 2_000);
+        BlockWriter.write(Cursor.of(old), blocks, () -> false);
+        executors.advance(Duration.ofMinutes(30));
+        BlockWriter.write(
+                Cursor.of(TestNode.deepFile(3, 2_000)).map(block -> {
+                    executors.advance(Duration.ofMinutes(2));
+                    return block;
+                }),
+                blocks,
+                () -> false);
+        assertThat(collect()).isEqualTo(old.size());
+    }
+}

@@ -1,0 +1,197 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.queue.TrackerOperation;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.StatusFilter;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Computes the statuses of CIDs from the pin set, the rows and the operations, and checks them with the IPFS node on
+ * request. Thread-safe; methods read the datastore.
+ */
+final class StatusReader {
+    private final InstantSource clock;
+    private final TrackerEngine engine;
+    private final PinsetCatchUp catchUp;
+    private final TrackRows rows;
+    private final LocalIdentity self;
+    private final Supplier<PinState> pins;
+    private final Supplier<@Nullable IpfsConnector> ipfs;
+
+    /**
+     * The sources of a status.
+     *
+     * @param clock the wall clock
+     * @param engine has the operations, and corrects rows
+     * @param catchUp knows whether more operations will be queued
+     * @param rows the tracker's rows
+     * @param self this peer
+     * @param pins the pin set; throws {@code UNAVAILABLE} while it is unavailable
+     * @param ipfs the IPFS node, or null while it is unavailable
+     */
+    record Dependencies(
+            InstantSource clock,
+            TrackerEngine engine,
+            PinsetCatchUp catchUp,
+            TrackRows rows,
+            LocalIdentity self,
+            Supplier<PinState> pins,
+            Supplier<@Nullable IpfsConnector> ipfs) {}
+
+    StatusReader(Dependencies means) {
+        clock = means.clock;
+        engine = means.engine;
+        catchUp = means.catchUp;
+        rows = means.rows;
+        self = means.self;
+        pins = means.pins;
+        ipfs = means.ipfs;
+    }
+
+    /** Returns the recorded status of one CID. */
+    PinInfo known(Cid cid) {
+        return info(tracked(cid, pins.get()));
+    }
+
+    /** Lists the statuses that match a filter. */
+    Cursor<PinInfo> all(StatusFilter filter) {
+        PinState set = pins.get();
+        IpfsConnector node = ipfs.get();
+        if (node != null && !self.knowsNode()) {
+            self.ask(node);
+        }
+        // pins that the catch-up has yet to queue are reported as queued, although they have no operation
+        boolean operationsOnly = filter.excludes(
+                        TrackerStatus.PINNED,
+                        TrackerStatus.UNEXPECTEDLY_UNPINNED,
+                        TrackerStatus.SHARDED,
+                        TrackerStatus.REMOTE)
+                && !(catchUp.isPending() && filter.matches(TrackerStatus.PIN_QUEUED));
+        Cursor<Tracked> all = operationsOnly
+                ? new OperationsCursor(rows.failed(), engine.operations().cids()).map(cid -> tracked(cid, set))
+                : new TrackedCursor(set.list(null), rows.list(null)).filter(tracked -> tracked.pin() != null);
+        return all.map(this::info).filter(info -> filter.matches(info.status().status()));
+    }
+
+    /** Lists the CIDs that still need an operation. */
+    Cursor<Cid> open() {
+        return new TrackedCursor(pins.get().list(null), rows.list(null))
+                .filter(tracked -> TrackRules.todo(tracked, self.assignment()) != TrackRules.Todo.NOTHING)
+                .map(Tracked::cid);
+    }
+
+    private Tracked tracked(Cid cid, PinState set) {
+        return new Tracked(cid, set.get(cid).orElse(null), rows.get(cid));
+    }
+
+    private PinInfo info(Tracked tracked) {
+        TrackerOperation operation = engine.operations().get(tracked.cid());
+        Tracked current = tracked;
+        if (operation == null && TrackRules.todo(tracked, self.assignment()) != TrackRules.Todo.NOTHING) {
+            // an operation may have ended since the rows were listed
+            current = new Tracked(tracked.cid(), tracked.pin(), rows.get(tracked.cid()));
+        }
+        TrackRules.Status status = TrackRules.status(current, operation, self.assignment(), catchUp.isPending());
+        return self.info(current, status, clock.instant());
+    }
+
+    /** Returns the status of one CID after checking its row with the IPFS node and correcting it. */
+    CompletionStage<PinInfo> check(Cid cid, boolean errorsToo) {
+        TrackerOperation operation = engine.operations().get(cid);
+        Tracked tracked = tracked(cid, pins.get());
+        TrackRules.Status known = TrackRules.status(tracked, operation, self.assignment(), false);
+        Pin pin = tracked.pin();
+        boolean settled = known.status() == TrackerStatus.PINNED
+                || known.status() == TrackerStatus.UNEXPECTEDLY_UNPINNED
+                || errorsToo && known.status() == TrackerStatus.PIN_ERROR;
+        if (errorsToo && pin != null && isPinnedAgain(tracked, operation)) {
+            return heldMeanwhile(tracked, pin);
+        }
+        if (pin == null || operation != null || !settled) {
+            return CompletableFuture.completedFuture(self.info(tracked, known, clock.instant()));
+        }
+        IpfsConnector node = ipfs.get();
+        if (node == null) {
+            return CompletableFuture.completedFuture(unknown(tracked, "this peer has no IpfsConnector"));
+        }
+        if (!self.knowsNode()) {
+            self.ask(node);
+        }
+        return node.pinStatus(pin).handle((held, failure) -> {
+            if (failure != null) {
+                return unknown(
+                        tracked, String.valueOf(ClusterException.of(failure).getMessage()));
+            }
+            return engine.operations().get(cid) == null ? answered(tracked, pin, held) : info(tracked);
+        });
+    }
+
+    /** Every change of a pin queues it again, also at the peers that hold it. */
+    private static boolean isPinnedAgain(Tracked tracked, @Nullable TrackerOperation operation) {
+        TrackRow row = tracked.row();
+        return operation != null
+                && operation.kind() == TrackerOperation.Kind.PIN
+                && row != null
+                && row.phase() == TrackRow.Phase.PINNED;
+    }
+
+    /** Reports a complete copy as pinned, however long its operation waits. */
+    private CompletionStage<PinInfo> heldMeanwhile(Tracked tracked, Pin pin) {
+        IpfsConnector node = ipfs.get();
+        if (node == null) {
+            return CompletableFuture.completedFuture(unknown(tracked, "this peer has no IpfsConnector"));
+        }
+        return node.pinStatus(pin).handle((held, failure) -> {
+            if (failure != null) {
+                return unknown(tracked, ClusterException.of(failure).getMessage());
+            }
+            return held.isPinned(pin.maxDepth())
+                    ? self.info(tracked, TrackRules.status(tracked, null, self.assignment(), false), clock.instant())
+                    : info(tracked);
+        });
+    }
+
+    private PinInfo answered(Tracked tracked, Pin pin, IpfsPinStatus held) {
+        Reconciler.Correction correction = catchUp.corrected(tracked, held);
+        if (correction == null) {
+            TrackRules.Status status = TrackRules.status(tracked, null, self.assignment(), false);
+            return self.info(tracked, status, clock.instant());
+        }
+        engine.inLane(() -> engine.correct(List.of(correction)));
+        Tracked corrected = new Tracked(tracked.cid(), pin, correction.row());
+        return self.info(corrected, TrackRules.status(corrected, null, self.assignment(), false), clock.instant());
+    }
+
+    private PinInfo unknown(Tracked tracked, String error) {
+        return self.info(
+                tracked,
+                new TrackRules.Status(TrackerStatus.CLUSTER_ERROR, clock.instant(), error, 0, false),
+                clock.instant());
+    }
+}

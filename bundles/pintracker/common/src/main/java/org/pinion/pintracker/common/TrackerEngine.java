@@ -1,0 +1,495 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.intake.PinThrottle;
+import org.pinion.pintracker.common.intake.PinsetChangeQueue;
+import org.pinion.pintracker.common.queue.OperationTable;
+import org.pinion.pintracker.common.queue.TrackerOperation;
+import org.pinion.pintracker.common.reporting.FailureLog;
+import org.pinion.pintracker.common.reporting.OperationObserver;
+import org.pinion.pintracker.common.reporting.QueueProblems;
+import org.pinion.pintracker.common.reporting.TrackerMetrics;
+import org.pinion.pintracker.common.retention.Retention;
+import org.pinion.pintracker.common.scheduling.PinScheduler;
+import org.pinion.pintracker.common.scheduling.RetryScheduler;
+import org.pinion.pintracker.common.share.PinAssignment;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.state.PinState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs pin and unpin operations on the IPFS node. One lane owns the queues and writes the rows. Unless noted, the
+ * non-private methods are thread-safe and do not block.
+ */
+final class TrackerEngine {
+    /** The capacity of the lane beyond the completions of operations. */
+    private static final int MAX_OTHERS = 4_096;
+    /** The catch-up continues while there are fewer operations than this. */
+    private static final int CATCH_UP_LIMIT = 4_096;
+
+    private final Logger log;
+    private final Lane lane;
+    private final InstantSource clock;
+    private final TrackRows rows;
+    private final PinAssignment assignment;
+    private final Runnable workLeft;
+    private final Part<PinState> state;
+    private final Part<IpfsConnector> ipfs;
+    private final PinsetChangeQueue intake;
+    private final ResultRecorder results;
+    private final OperationTable operations;
+    private final PinScheduler pinning;
+    private final Unpinner unpinning;
+    private final RetryScheduler retries;
+    private final Retention retention;
+    private final FailureLog failures;
+    private volatile TrackerSettings settings;
+    private volatile boolean closing;
+    private final TrackerMetrics figures = new TrackerMetrics();
+    private final QueueProblems problems;
+    private final OperationObserver observer;
+    /** An estimate of the pins that did not fit into memory and that the catch-up still has to queue. */
+    private final AtomicInteger deferred = new AtomicInteger();
+
+    private @Nullable Runnable waitsForRoom;
+
+    /**
+     * The collaborators of the engine.
+     *
+     * @param name the tracker's name in threads and logs, for example {@code pintracker.map}
+     * @param rows the tracker's rows
+     * @param duty decides which pins this peer must hold
+     * @param state the pin set
+     * @param ipfs the IPFS node
+     * @param store the datastore
+     * @param replicas decides when a copy that is allocated elsewhere may be released
+     * @param changesMissed called when changes of the pin set were dropped and must be looked up
+     * @param workLeft called when operations did not fit into memory and must be queued later
+     * @param listener notified of every status change
+     */
+    record Dependencies(
+            String name,
+            TrackRows rows,
+            PinAssignment duty,
+            Part<PinState> state,
+            Part<IpfsConnector> ipfs,
+            Part<Datastore> store,
+            Part<ReplicaCheck> replicas,
+            Runnable changesMissed,
+            Runnable workLeft,
+            StatusListener listener) {}
+
+    TrackerEngine(Executors executors, TrackerSettings settings, Dependencies means) {
+        log = LoggerFactory.getLogger("org.pinion." + means.name);
+        problems = new QueueProblems(executors);
+        observer = new OperationObserver(executors, means.name);
+        lane = executors.lane(means.name, MAX_OTHERS + TrackerSettings.MOST_CONCURRENT_PINS + Unpinner.CONCURRENT);
+        clock = executors.clock();
+        rows = means.rows;
+        assignment = means.duty;
+        workLeft = means.workLeft;
+        state = means.state;
+        ipfs = means.ipfs;
+        PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
+        intake = new PinsetChangeQueue(
+                log,
+                lane,
+                (pin, gone) -> {
+                    throttle.changed(executors.nanoTime());
+                    take(pin, gone);
+                },
+                () -> {
+                    if (!closing) {
+                        means.changesMissed.run();
+                    }
+                },
+                () -> throttle.isActive(executors.nanoTime()));
+        results = new ResultRecorder(log, rows, means.listener, intake::missed);
+        this.settings = settings;
+        operations = new OperationTable(() -> this.settings.queueLimits());
+        failures = new FailureLog(log, lane);
+        retries = new RetryScheduler(lane, executors::nanoTime, this::tryAgain);
+        retention = new Retention(new Retention.Dependencies(
+                log,
+                lane,
+                executors::nanoTime,
+                assignment.self(),
+                state,
+                means.store,
+                means.replicas,
+                intake::processed,
+                this::release));
+        unpinning = new Unpinner(new Unpinner.Dependencies(
+                clock,
+                operations,
+                results,
+                rows,
+                means.store,
+                retention,
+                failures,
+                this::failed,
+                () -> full("unpin"),
+                workLeft,
+                this::run));
+        pinning = new PinScheduler(new PinScheduler.Dependencies(
+                lane,
+                clock,
+                assignment,
+                operations,
+                means.listener,
+                () -> this.settings.concurrentPins(),
+                ipfs::now,
+                waited -> throttle.tryAcquire(waited, executors.nanoTime()),
+                this::pin,
+                intake::missed,
+                this::dispatch));
+    }
+
+    /** All operations, for reading. */
+    OperationTable operations() {
+        return operations;
+    }
+
+    /** The copies that are kept although they are allocated elsewhere. */
+    Retention retention() {
+        return retention;
+    }
+
+    /** The registry of operation listeners. */
+    OperationObserver observer() {
+        return observer;
+    }
+
+    /** The number of queued pins, including those that are not in memory. */
+    int queuedPins() {
+        return operations.queuedPins() + deferred.get();
+    }
+
+    /** Resets the count of deferred pins, because the catch-up has ended or everything is queued again. */
+    void resetDeferred() {
+        lane.execute(() -> deferred.set(0));
+    }
+
+    /** The tracker's metrics. */
+    List<Figure> figures() {
+        return figures.now(
+                queuedPins(),
+                operations.longestWait(clock.instant()),
+                pinning.running(),
+                rows.count(TrackRow.Phase.PIN_ERROR),
+                retention.index().size());
+    }
+
+    /** The problems of failed pins and of a stuck queue. */
+    List<Problem> problems() {
+        return problems.check(queuedPins(), rows.count(TrackRow.Phase.PIN_ERROR), figures.done());
+    }
+
+    /** Applies changed settings. */
+    void settings(TrackerSettings changed) {
+        settings = changed;
+        wake();
+    }
+
+    /** Starts waiting operations after a missing service has become available. */
+    void wake() {
+        lane.execute(this::dispatch);
+    }
+
+    /** Retries failed operations soon, because new IPFS nodes are connected. */
+    void expediteRetries() {
+        lane.execute(retries::expedite);
+    }
+
+    /** The lane that owns the tracker's mutable state. */
+    Lane lane() {
+        return lane;
+    }
+
+    /** Runs a task in the lane. */
+    void inLane(Runnable task) {
+        lane.execute(task);
+    }
+
+    /** Runs a task in the lane after a delay. */
+    void later(Duration delay, Runnable task) {
+        lane.schedule(delay, task);
+    }
+
+    void track(Pin pin) {
+        intake.offer(pin, false);
+    }
+
+    void untrack(Pin pin) {
+        intake.offer(pin, true);
+    }
+
+    /** Completes when all changes reported so far have been processed, or after a second. */
+    CompletableFuture<Void> changesProcessed() {
+        return intake.processed();
+    }
+
+    /** Stops starting operations. */
+    void beginClose() {
+        closing = true;
+    }
+
+    /** Cancels all operations and closes the lane. A successor looks up the changes that are still queued. */
+    void close() {
+        closing = true;
+        try {
+            lane.execute(operations::close);
+        } catch (RejectedExecutionException full) {
+            log.debug("operations end with their queue: {}", full.getMessage());
+        }
+        lane.close();
+    }
+
+    private void take(Pin pin, boolean gone) {
+        if (closing || pin.type() == PinType.META) {
+            return;
+        }
+        retention.forget(pin.cid());
+        if (gone) {
+            unpinning.removed(pin.cid(), null);
+        } else if (assignment.isElsewhere(pin) && isUnknown(pin.cid())) {
+            results.report(pin.cid(), TrackerStatus.REMOTE, 0); // nothing to undo
+            return;
+        } else {
+            trackNow(pin);
+        }
+        dispatch();
+    }
+
+    /** Whether a CID has neither a row nor an operation. */
+    private boolean isUnknown(Cid cid) {
+        return operations.get(cid) == null && rows.get(cid) == null;
+    }
+
+    private void trackNow(Pin pin) {
+        if (assignment.isElsewhere(pin)) {
+            unpinning.allocatedElsewhere(pin);
+        } else {
+            unpinning.interrupting(pin.cid());
+            pinNow(pin, rows.get(pin.cid()), true);
+        }
+    }
+
+    private void release(Cid cid) {
+        unpinning.released(cid);
+        dispatch();
+    }
+
+    private OperationTable.Outcome pinNow(Pin pin, @Nullable TrackRow row, boolean asked) {
+        int attempts = row != null && row.phase() == TrackRow.Phase.PIN_ERROR ? row.attempts() : 0;
+        OperationTable.Outcome outcome = operations.pin(pin, attempts, asked, clock.instant());
+        if (outcome == OperationTable.Outcome.FULL) {
+            failed(pin.cid(), row(TrackRow.Phase.PIN_ERROR, attempts, false, full("pin")));
+        } else if (outcome == OperationTable.Outcome.QUEUED) {
+            results.report(pin.cid(), TrackerStatus.PIN_QUEUED, attempts);
+        } else if (outcome == OperationTable.Outcome.DEFERRED) {
+            defer(pin.cid(), row);
+        }
+        return outcome;
+    }
+
+    /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
+    private void defer(Cid cid, @Nullable TrackRow row) {
+        if (row == null) {
+            results.report(cid, TrackerStatus.PIN_QUEUED, 0);
+        } else {
+            results.forget(cid, TrackerStatus.PIN_QUEUED);
+        }
+        deferred.incrementAndGet();
+        workLeft.run();
+    }
+
+    private String full(String what) {
+        return what + " operation queue is full. Try increasing max_pin_queue_size (" + settings.maxPinQueueSize()
+                + ")";
+    }
+
+    private TrackRow row(TrackRow.Phase phase, int attempts, boolean priority, String error) {
+        return new TrackRow(phase, attempts, priority, clock.millis(), error);
+    }
+
+    private void failed(Cid cid, TrackRow row) {
+        results.put(cid, row);
+        if (PinErrors.isPermanent(row.error())) {
+            retries.cancel(cid);
+        } else {
+            retries.failed(cid, row.attempts());
+        }
+    }
+
+    /** Retries a CID whose backoff has elapsed. */
+    private void tryAgain(Cid cid) {
+        try {
+            retryNow(cid, false);
+            dispatch();
+        } catch (ClusterException e) {
+            log.debug("{} will be retried when the datastore is available: {}", cid, e.getMessage());
+        }
+    }
+
+    /**
+     * Queues the operation that a CID still needs; completes with whether there was one.
+     *
+     * @param asked whether a user requested it, which gives it precedence over automatic retries
+     */
+    CompletableFuture<Boolean> retry(Cid cid, boolean asked) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        lane.execute(() -> {
+            try {
+                boolean queued = retryNow(cid, asked);
+                dispatch();
+                done.complete(queued);
+            } catch (RuntimeException e) {
+                done.completeExceptionally(e);
+            }
+        });
+        return done;
+    }
+
+    /** Queues the operations that the CIDs need once few operations are left, then calls {@code then} in the lane. */
+    void retryAll(List<Cid> cids, Runnable then) {
+        lane.execute(() -> {
+            waitsForRoom = () -> {
+                try {
+                    for (Cid cid : cids) {
+                        retryNow(cid, false);
+                    }
+                } catch (ClusterException e) {
+                    log.warn("catching up with the pin set is interrupted: {}", e.getMessage());
+                }
+                dispatch();
+                then.run();
+            };
+            dispatch();
+        });
+    }
+
+    private boolean retryNow(Cid cid, boolean asked) {
+        PinState pins = state.get();
+        if (operations.get(cid) != null) {
+            return false;
+        }
+        Pin pin = pins.get(cid).orElse(null);
+        TrackRow row = rows.get(cid);
+        return switch (TrackRules.todo(new Tracked(cid, pin, row), assignment)) {
+            case NOTHING -> false;
+            case PIN -> pin != null && pinAgain(pin, row, asked);
+            // a pin that cannot be decoded is still in the pin set
+            case UNPIN -> !pins.contains(cid) && unpinning.removed(cid, row);
+            case UNPIN_REMOTE -> pin != null && unpinning.allocatedElsewhere(pin);
+        };
+    }
+
+    private boolean pinAgain(Pin pin, @Nullable TrackRow row, boolean asked) {
+        boolean first = row == null || row.phase() == TrackRow.Phase.LOST;
+        OperationTable.Outcome outcome = pinNow(pin, row, asked || first);
+        if (outcome == OperationTable.Outcome.QUEUED && row == null) {
+            deferred.updateAndGet(number -> Math.max(number - 1, 0));
+        }
+        return outcome == OperationTable.Outcome.QUEUED || outcome == OperationTable.Outcome.DEFERRED;
+    }
+
+    /** Applies corrections to the rows that are unchanged since they were compared. Runs in the lane. */
+    void correct(List<Reconciler.Correction> corrections) {
+        lane.assertInside();
+        results.correct(operations, corrections);
+    }
+
+    private void dispatch() {
+        lane.assertInside();
+        IpfsConnector node = ipfs.now();
+        PinState pins = state.now();
+        if (closing) {
+            return;
+        }
+        if (node != null && pins != null && rows.isThere()) {
+            pinning.dispatch(node, pins);
+            unpinning.dispatch(node);
+        }
+        Runnable waiting = waitsForRoom;
+        if (waiting != null && operations.size() < CATCH_UP_LIMIT) {
+            waitsForRoom = null;
+            waiting.run();
+        }
+    }
+
+    private void pin(IpfsConnector node, TrackerOperation operation, Pin pin) {
+        figures.begun();
+        run(operation, () -> node.pin(pin), failure -> pinEnded(operation, pin, failure));
+    }
+
+    private void run(
+            TrackerOperation operation, Supplier<CompletableFuture<Void>> work, Consumer<@Nullable Throwable> end) {
+        CompletableFuture<Void> future = observer.begin(operation, work);
+        operation.work(future);
+        future.whenComplete((nothing, failure) -> lane.execute(() -> {
+            end.accept(failure);
+            dispatch();
+        }));
+    }
+
+    private void pinEnded(TrackerOperation operation, Pin pin, @Nullable Throwable failure) {
+        pinning.ended(operation);
+        Cid cid = operation.cid();
+        if (!operation.equals(operations.get(cid))) {
+            return; // an opposing operation replaced this one
+        }
+        if (failure != null) {
+            figures.failed();
+            String text = PinErrors.text(failure);
+            failures.failed("pinning", cid, operation.attempts(), text);
+            failed(cid, row(TrackRow.Phase.PIN_ERROR, operation.attempts(), operation.priority(), text));
+            operations.end(operation);
+            return;
+        }
+        figures.succeeded();
+        results.put(cid, TrackRow.pinned(clock.millis()));
+        operations.end(operation);
+        PinState pins = state.now();
+        Pin now = pins == null ? null : pins.get(cid).orElse(null);
+        if (now != null && now.maxDepth() != pin.maxDepth()) {
+            trackNow(now); // the depth changed while the pin was running
+        }
+    }
+}

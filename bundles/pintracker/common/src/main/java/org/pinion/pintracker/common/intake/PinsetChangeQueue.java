@@ -1,0 +1,159 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common.intake;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.exec.Lane;
+import org.slf4j.Logger;
+
+/**
+ * Passes changes of the pin set into the tracker's lane, in order. One task processes all queued changes; while the
+ * {@link PinThrottle} is active, it runs at intervals instead of for each change. On overflow the changes are dropped
+ * and a catch-up is requested. Any thread may offer changes.
+ */
+public final class PinsetChangeQueue {
+    /** The capacity of the queue. */
+    static final int MAX = 16_384;
+
+    /** This many queued changes are processed immediately, even while throttled. */
+    private static final int FLUSH_SIZE = 1024;
+
+    /** How long {@link #processed} waits for a busy lane. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+
+    private final Logger log;
+    private final Lane lane;
+    private final Processor taker;
+    private final Runnable changesMissed;
+    private final BooleanSupplier throttled;
+    private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicBoolean planned = new AtomicBoolean();
+    private volatile boolean missed;
+    private Cancellable nextTurn = () -> {};
+
+    /**
+     * A pin that was added, changed or removed.
+     *
+     * @param pin the pin
+     * @param gone whether it was removed from the pin set
+     */
+    private record Change(Pin pin, boolean gone) {}
+
+    /** Processes a change, in the lane. */
+    @FunctionalInterface
+    public interface Processor {
+        void take(Pin pin, boolean gone);
+    }
+
+    /** {@code changesMissed} is called when changes were dropped or failed, and must be looked up. */
+    public PinsetChangeQueue(
+            Logger log, Lane lane, Processor taker, Runnable changesMissed, BooleanSupplier throttled) {
+        this.throttled = throttled;
+        this.log = log;
+        this.lane = lane;
+        this.taker = taker;
+        this.changesMissed = changesMissed;
+    }
+
+    /** Queues a change without blocking. */
+    public void offer(Pin pin, boolean gone) {
+        int count = waiting.incrementAndGet();
+        if (count > MAX) {
+            missed = true;
+            if (waiting.decrementAndGet() == 0) {
+                changesMissed.run(); // the lane drained meanwhile and will not look again
+            }
+            return;
+        }
+        changes.add(new Change(pin, gone));
+        if (planned.compareAndSet(false, true) || count == FLUSH_SIZE) {
+            try {
+                lane.execute(this::drain);
+            } catch (RejectedExecutionException full) {
+                planned.set(false);
+                throw full;
+            }
+        }
+    }
+
+    /** Requests a catch-up once the queued changes have been processed. */
+    public void missed() {
+        missed = true;
+    }
+
+    /** Completes when all changes offered so far have been processed, or after a second. */
+    public CompletableFuture<Void> processed() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (waiting.get() == 0) {
+            done.complete(null);
+            return done;
+        }
+        try {
+            lane.execute(() -> {
+                takeAll();
+                done.complete(null);
+            });
+        } catch (RejectedExecutionException fullOrClosed) {
+            done.complete(null); // the caller proceeds with the current state
+        }
+        return done.completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void drain() {
+        nextTurn.cancel();
+        if (throttled.getAsBoolean()) {
+            nextTurn = lane.schedule(PinThrottle.INTERVAL, this::drain);
+        } else {
+            planned.set(false); // later changes must schedule another run
+        }
+        takeAll();
+    }
+
+    private void takeAll() {
+        for (int left = waiting.get(); left > 0; left--) {
+            Change change = changes.poll();
+            if (change == null) {
+                return; // counted but not yet added; its producer schedules the next run
+            }
+            take(change);
+        }
+    }
+
+    private void take(Change change) {
+        try {
+            taker.take(change.pin, change.gone);
+        } catch (RuntimeException e) { // one failure must not block the other changes
+            missed = true;
+            log.warn(
+                    "a change of the pin set waits for the next catch-up: {}",
+                    ClusterException.of(e).getMessage());
+        }
+        if (waiting.decrementAndGet() == 0 && missed) {
+            missed = false;
+            changesMissed.run();
+        }
+    }
+}

@@ -1,0 +1,254 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common.queue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+
+/**
+ * The queued and running operations, at most one for each CID. Pins wait in five queues, in this order: content that
+ * the IPFS node already has; then priority pins, new before retried; then the other pins, new before retried.
+ *
+ * <p>Only the tracker's lane modifies the table. {@link #get}, {@link #cids}, {@link #size}, {@link #queuedPins} and
+ * {@link #longestWait} are thread-safe.
+ */
+public final class OperationTable {
+    /**
+     * The operations of one queue that are kept in memory, at about 350 bytes each; a pin set may have millions. Recent
+     * pins have their own queue, so a backlog of old ones does not delay them.
+     */
+    public static final int MAX_IN_MEMORY = 25_000;
+
+    private final Map<Cid, TrackerOperation> byCid = new ConcurrentHashMap<>();
+    private final OperationQueue local = new OperationQueue();
+    private final OperationQueue priorityNew = new OperationQueue();
+    private final OperationQueue priorityRetried = new OperationQueue();
+    private final OperationQueue normalNew = new OperationQueue();
+    private final OperationQueue normalRetried = new OperationQueue();
+    private final List<OperationQueue> pins = List.of(local, priorityNew, priorityRetried, normalNew, normalRetried);
+    private final OperationQueue unpins = new OperationQueue();
+    private final Supplier<QueueLimits> settings;
+    private volatile int queuedPins;
+    /**
+     * When the oldest queued pin was queued, in milliseconds since the epoch; {@link Long#MAX_VALUE} if there is none.
+     */
+    private volatile long waitingSinceMillis = Long.MAX_VALUE;
+
+    /** The result of queueing an operation. */
+    public enum Outcome {
+        /** The operation is queued, and an opposing one was cancelled. */
+        QUEUED,
+        /** The same operation is already queued or running. */
+        DUPLICATE,
+        /** The operation does not fit into memory; the catch-up will queue it later. */
+        DEFERRED,
+        /** The queue has reached {@code max_pin_queue_size}. */
+        FULL
+    }
+
+    /** Creates an empty table. The limits are read for each operation, so a changed setting applies immediately. */
+    public OperationTable(Supplier<QueueLimits> settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Queues a pin.
+     *
+     * @param attempts the number of earlier attempts
+     * @param asked whether it is a new request, which takes precedence over automatic retries
+     */
+    public Outcome pin(Pin pin, int attempts, boolean asked, Instant now) {
+        boolean priority = isPriority(pin, attempts, settings.get(), now);
+        OperationQueue line = asked ? priority ? priorityNew : normalNew : priority ? priorityRetried : normalRetried;
+        TrackerOperation operation =
+                new TrackerOperation(pin.cid(), TrackerOperation.Kind.PIN, priority, attempts, now.toEpochMilli());
+        Outcome outcome = add(operation, line);
+        TrackerOperation known = byCid.get(pin.cid());
+        if (outcome == Outcome.DUPLICATE
+                && asked
+                && known != null
+                && (known.isIn(priorityRetried) || known.isIn(normalRetried))) {
+            known.dequeue();
+            line.add(known);
+        }
+        count();
+        return outcome;
+    }
+
+    /** Queues an unpin. */
+    public Outcome unpin(Cid cid, TrackerOperation.Kind kind, int attempts, Instant now) {
+        Outcome outcome = add(new TrackerOperation(cid, kind, false, attempts, now.toEpochMilli()), unpins);
+        count();
+        return outcome;
+    }
+
+    /** Whether a pin takes precedence over older and often retried ones. */
+    static boolean isPriority(Pin pin, int attempts, QueueLimits settings, Instant now) {
+        Instant created = pin.timestamp();
+        return created != null
+                && now.isBefore(created.plus(settings.priorityPinMaxAge()))
+                && attempts <= settings.priorityPinMaxRetries();
+    }
+
+    private Outcome add(TrackerOperation operation, OperationQueue line) {
+        TrackerOperation before = byCid.get(operation.cid());
+        if (before != null && before.kind() == operation.kind()) {
+            return Outcome.DUPLICATE;
+        }
+        // an operation that has started on the IPFS node leaves no row, so its replacement must not be deferred
+        boolean mustWait = before != null && before.isRunning();
+        if (before != null) {
+            end(before);
+            before.cancel();
+        }
+        if (line.size() >= settings.get().maxPinQueueSize()) {
+            return Outcome.FULL;
+        }
+        if (line.size() >= MAX_IN_MEMORY && !mustWait) {
+            return Outcome.DEFERRED;
+        }
+        line.add(operation);
+        byCid.put(operation.cid(), operation);
+        return Outcome.QUEUED;
+    }
+
+    /** Whether a pin is queued whose content the IPFS node already has. */
+    public boolean hasLocal() {
+        return local.size() > 0;
+    }
+
+    /** Moves a queued pin to the front because the IPFS node already has its content. */
+    public void promoteLocal(TrackerOperation pin) {
+        if (pin.equals(byCid.get(pin.cid())) && !pin.isRunning()) {
+            pin.dequeue();
+            local.add(pin);
+        }
+    }
+
+    /** Returns the next new pin that this method has not returned yet, or null. */
+    public @Nullable TrackerOperation unseenPin() {
+        TrackerOperation first = priorityNew.unseen();
+        return first == null ? normalNew.unseen() : first;
+    }
+
+    public boolean hasUnseenPin() {
+        return priorityNew.hasUnseen() || normalNew.hasUnseen();
+    }
+
+    /** Returns the next pin among the heads of the queues that was started fewer times than {@code turns}, or null. */
+    public @Nullable TrackerOperation firstPin(int turns) {
+        for (OperationQueue line : pins) {
+            TrackerOperation first = line.first();
+            if (first != null && first.turns() < turns) {
+                return first;
+            }
+        }
+        return null;
+    }
+
+    /** Starts and returns the next unpin, or returns null if none is queued. */
+    public @Nullable TrackerOperation nextUnpin(Instant now) {
+        TrackerOperation first = unpins.first();
+        if (first != null) {
+            start(first, now);
+        }
+        return first;
+    }
+
+    /** Marks a queued operation as running. */
+    public void start(TrackerOperation operation, Instant now) {
+        operation.dequeue();
+        operation.start(now.toEpochMilli());
+        count();
+    }
+
+    /** Cancels a running pin and requeues it behind the new pins of its priority. */
+    public void preempt(TrackerOperation pin, Instant now) {
+        TrackerOperation next = pin.preempted(now.toEpochMilli());
+        byCid.put(pin.cid(), next);
+        (pin.priority() ? priorityRetried : normalRetried).add(next);
+        count();
+        pin.cancel();
+    }
+
+    /** Cancels the operation of a CID, if it has one; returns whether it was running. */
+    public boolean cancel(Cid cid) {
+        TrackerOperation operation = byCid.get(cid);
+        if (operation == null) {
+            return false;
+        }
+        end(operation);
+        operation.cancel();
+        count();
+        return operation.isRunning();
+    }
+
+    /** Removes an operation; returns false if it was replaced meanwhile and its result is obsolete. */
+    public boolean end(TrackerOperation operation) {
+        operation.dequeue();
+        return byCid.remove(operation.cid(), operation);
+    }
+
+    /** Publishes the queue statistics for other threads. */
+    private void count() {
+        int count = 0;
+        long since = Long.MAX_VALUE;
+        for (OperationQueue line : pins) {
+            count += line.size();
+            TrackerOperation first = line.first();
+            since = first == null ? since : Math.min(since, first.sinceMillis());
+        }
+        queuedPins = count;
+        waitingSinceMillis = since;
+    }
+
+    /** The queued or running operation of a CID, or null. */
+    public @Nullable TrackerOperation get(Cid cid) {
+        return byCid.get(cid);
+    }
+
+    /** The CIDs of all operations, sorted. */
+    public List<Cid> cids() {
+        return byCid.keySet().stream().sorted().toList();
+    }
+
+    /** The number of queued pins. */
+    public int queuedPins() {
+        return queuedPins;
+    }
+
+    /** How long the oldest pin has waited since it was queued or preempted; zero if none is queued. */
+    public Duration longestWait(Instant now) {
+        return Duration.ofMillis(Math.max(now.toEpochMilli() - waitingSinceMillis, 0));
+    }
+
+    /** The number of queued and running operations of all kinds. */
+    public int size() {
+        return byCid.size();
+    }
+
+    /** Cancels all operations. */
+    public void close() {
+        byCid.values().forEach(TrackerOperation::cancel);
+        byCid.clear();
+        count();
+    }
+}
