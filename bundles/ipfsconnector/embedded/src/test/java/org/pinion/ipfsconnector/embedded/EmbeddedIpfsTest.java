@@ -374,7 +374,7 @@ class EmbeddedIpfsTest {
         assertThat(node.ipfs.contains(cid)).isFalse();
         assertThatThrownBy(() -> node.ipfs.putBlocks(Cursor.empty()).join())
                 .isInstanceOf(CompletionException.class)
-                .hasMessageContaining("none");
+                .hasMessageContaining("is empty");
     }
 
     @Test

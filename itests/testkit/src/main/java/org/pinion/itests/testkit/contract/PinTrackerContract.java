@@ -402,7 +402,7 @@ public abstract class PinTrackerContract {
         assertThat(waiting).isCompletedExceptionally();
         assertThatThrownBy(waiting::join)
                 .hasCauseInstanceOf(ClusterException.class)
-                .hasMessageContaining("the pin tracker is busy or ends")
+                .hasMessageContaining("the pin tracker is busy or stopping")
                 .hasMessageContaining("is closed");
     }
 

@@ -110,13 +110,14 @@ class TrustlessGatewayTest {
     @Test
     void aServerThatDoesNotKnowTheProbeIsNoGateway() {
         probeStatus = 404;
-        assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("it answers 404");
+        assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("it responded with status 404");
     }
 
     @Test
     void otherServersAreAskedNothingMore() {
         type = "text/html";
-        assertThatThrownBy(() -> gateway(true).get(CID)).hasMessageContaining("it answers 200 with text/html");
+        assertThatThrownBy(() -> gateway(true).get(CID))
+                .hasMessageContaining("it responded with status 200 and type text/html");
         assertThat(asked).hasSize(1);
     }
 
