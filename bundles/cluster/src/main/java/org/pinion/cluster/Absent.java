@@ -29,9 +29,6 @@ import org.pinion.spi.part.Part;
 
 /** Members whose pings stopped, until they come back, are removed, or a day has gone. Any thread. */
 final class Absent implements AlertListener {
-    /** Code of the problem that a member is away. */
-    static final String CODE = "peer-away";
-
     /** A CRDT has no list of members: who is away for longer counts as gone for good. */
     static final Duration MEMORY = Duration.ofDays(1);
 

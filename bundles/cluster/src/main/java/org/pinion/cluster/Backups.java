@@ -53,7 +53,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Backups implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-    private static final String FAILED = "backup-failed";
     private static final Duration SOON = Duration.ofMinutes(1);
 
     private final Executors executors;
@@ -73,7 +72,7 @@ final class Backups implements ProblemSource {
         folder = peer.part(PeerFolder.class);
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);
-        problem = new LastingProblem(FAILED, Duration.ZERO, executors);
+        problem = new LastingProblem(ProblemCodes.BACKUP_FAILED, Duration.ZERO, executors);
         lane = executors.lane("cluster.backups", 16);
         config.listen(this::settingsChanged);
         settingsChanged();

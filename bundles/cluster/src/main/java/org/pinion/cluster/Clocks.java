@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
@@ -34,22 +34,20 @@ import org.pinion.spi.part.Part;
 
 /** Which living members have clocks that differ from this peer's, and what time it is for most. Any thread. */
 final class Clocks implements ProblemSource {
-    /** Every member sees it by itself, so nobody has to be told. */
-    static final String APART = "clocks-apart";
-
     private static final int MAX_NAMED = 5;
 
     private final PeerId self;
     private final Executors executors;
     private final Part<Monitor> monitor;
     private final Part<PeerClocks> clocks;
-    private volatile @Nullable Instant since;
+    private final LastingProblem problem;
 
     Clocks(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
         clocks = peer.part(PeerClocks.class);
+        problem = new LastingProblem(ProblemCodes.CLOCKS_APART, Duration.ZERO, executors);
     }
 
     /** How a member's clock differs, as a clause; empty when it does not. */
@@ -101,16 +99,7 @@ final class Clocks implements ProblemSource {
     public List<Problem> problems() {
         List<PeerId> others = others();
         Map<PeerId, Duration> apart = apart(others);
-        if (apart.isEmpty()) {
-            since = null;
-            return List.of();
-        }
-        Instant began = since;
-        if (began == null) {
-            began = executors.clock().instant();
-            since = began;
-        }
-        return List.of(new Problem(APART, text(others, apart), began));
+        return problem.look(apart.isEmpty() ? null : text(others, apart));
     }
 
     private String text(List<PeerId> others, Map<PeerId, Duration> apart) {

@@ -78,14 +78,20 @@ final class ClusterEvents {
         LOG.info("peer no longer in peerset. Initiating shutdown");
     }
 
-    static void problem(Episodes.Change change) {
-        String code = change.trouble().code();
-        Duration lasted = change.lasted().truncatedTo(ChronoUnit.SECONDS);
-        switch (change.step()) {
-            case BEGAN -> LOG.warn("problem {}: {}", code, change.text());
-            case LASTS -> LOG.warn("problem {} for {} now: {}", code, GoDuration.format(lasted), change.text());
-            case OVER -> LOG.info("problem {} is over after {}", code, GoDuration.format(lasted));
-        }
+    static void problemBegan(String code, String text) {
+        LOG.warn("problem {}: {}", code, text);
+    }
+
+    static void problemLasts(String code, Duration lasted, String text) {
+        LOG.warn("problem {} for {} now: {}", code, format(lasted), text);
+    }
+
+    static void problemEnded(String code, Duration lasted) {
+        LOG.info("problem {} is over after {}", code, format(lasted));
+    }
+
+    private static String format(Duration lasted) {
+        return GoDuration.format(lasted.truncatedTo(ChronoUnit.SECONDS));
     }
 
     static void problemOf(PeerId peer, String code, String text) {

@@ -18,27 +18,44 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.observations.Span;
+import org.pinion.spi.part.Part;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Lets listeners hear of changes of the pin set, whatever consensus makes them. Any thread. */
 final class Commits {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+
     private final Executors executors;
-    private volatile Supplier<List<OperationListener>> listeners = List::of;
+    private final Part<Consensus> consensus;
+    private final Supplier<List<OperationListener>> listeners;
 
-    Commits(Executors executors) {
-        this.executors = executors;
+    /** {@code listeners} is asked at every write, because listeners come and go. */
+    Commits(LocalPeer peer, Supplier<List<OperationListener>> listeners) {
+        executors = peer.executors();
+        consensus = peer.part(Consensus.class);
+        this.listeners = listeners;
     }
 
-    /** Who hears from now on, best looked up each time. */
-    void heardBy(Supplier<List<OperationListener>> some) {
-        listeners = some;
+    /** Writes a pin unchanged, and completes with it once it is durable. */
+    CompletionStage<Pin> logPin(Pin pin) {
+        Consensus consensus = this.consensus.get();
+        LOG.debug("pinning {} on {}", pin.cid(), pin.isEverywhere() ? "all peers" : pin.allocations());
+        return commit("LogPin", pin, () -> consensus.logPin(pin));
     }
 
-    /** Makes a change, and gives the pin when it is durable. */
-    CompletionStage<Pin> make(String name, Pin pin, Supplier<CompletionStage<Void>> change) {
+    /** Removes one pin, but not the shards that may belong to it, and completes with it once that is durable. */
+    CompletionStage<Pin> logUnpin(Pin pin) {
+        Consensus consensus = this.consensus.get();
+        return commit("LogUnpin", pin, () -> consensus.logUnpin(pin));
+    }
+
+    private CompletionStage<Pin> commit(String name, Pin pin, Supplier<CompletionStage<Void>> change) {
         List<OperationListener> hear = listeners.get();
         if (hear.isEmpty()) {
             return change.get().thenApply(done -> pin);

@@ -48,8 +48,6 @@ import org.slf4j.LoggerFactory;
  * pin_recover_interval}, which is when trackers notice lost pins. A long count is followed by a long pause. Any thread.
  */
 final class Copies implements PinsetListener, ProblemSource, FigureSource {
-    /** Code of the problem that pins have too few copies; every member sees it by itself. */
-    static final String TOO_FEW = "too-few-copies";
     /** Ping intervals for which the members must be unchanged, so that a restart raises no alarm. */
     static final int PINGS_UNTIL_SETTLED = 2;
     /** Ping intervals that a new pin gets to reach its holders. */
@@ -101,7 +99,7 @@ final class Copies implements PinsetListener, ProblemSource, FigureSource {
         state = peer.part(PinState.class);
         boundary = new ClusterBoundary(peer);
         reports = new CopyReports(peer);
-        problem = new LastingProblem(TOO_FEW, Duration.ZERO, executors);
+        problem = new LastingProblem(ProblemCodes.TOO_FEW_COPIES, Duration.ZERO, executors);
         nextNanos = executors.nanoTime();
         settledNanos = nextNanos;
     }

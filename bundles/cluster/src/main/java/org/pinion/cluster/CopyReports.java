@@ -14,9 +14,7 @@
 package org.pinion.cluster;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
@@ -30,7 +28,6 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +36,6 @@ final class CopyReports {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final StatusFilter FILTER =
             new StatusFilter(TrackerStatus.PINNED.bit() | TrackerStatus.PINNING.bit() | TrackerStatus.PIN_QUEUED.bit());
-    private static final Duration IDLE = Duration.ofMinutes(2);
-    /** The reference lists all pins of its IPFS node before it sends a row, and gives that node five minutes. */
-    private static final Duration REFERENCE_IDLE = Duration.ofMinutes(6);
-
     private static final Duration LONGEST = Duration.ofMinutes(30);
 
     private final PeerId self;
@@ -82,27 +75,17 @@ final class CopyReports {
             drain(tracker.get().statusAll(FILTER), sink);
             return true;
         }
-        RpcClient rpc = this.rpc.get();
-        boolean pinion = Streams.isSorted(host.get(), peer);
+        RemoteStatuses remote = new RemoteStatuses(rpc.get(), host.get(), peer);
         try {
-            drain(open(rpc, peer, pinion), sink);
+            drain(remote.statusAll(FILTER), sink);
             return true;
         } catch (ClusterException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;
             }
             LOG.debug("{} did not report its copies: {}", peer, e.getMessage());
-            return !TrustCheck.isRefusal(e);
+            return !RpcFailures.isUnauthorized(e);
         }
-    }
-
-    private static Cursor<PinInfo> open(RpcClient rpc, PeerId peer, boolean pinion) {
-        Supplier<Cursor<PinInfo>> oneByOne = () -> rpc.stream(
-                peer, RpcMethods.TRACKER_STATUS_ALL, Cursor.of(List.of(FILTER)), pinion ? IDLE : REFERENCE_IDLE);
-        return pinion
-                ? new GroupedRows(
-                        rpc.stream(peer, RpcMethods.TRACKER_STATUS_ROWS, Cursor.of(List.of(FILTER)), IDLE), oneByOne)
-                : oneByOne.get();
     }
 
     private void drain(Cursor<PinInfo> rows, Consumer<PinInfo> sink) {

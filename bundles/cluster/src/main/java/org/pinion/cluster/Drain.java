@@ -119,7 +119,7 @@ final class Drain implements AutoCloseable {
         remaining = total;
         mode = DrainPass.Mode.MOVE;
         lastCopyingNanos = nanoTime.getAsLong();
-        context.pinset().draining().begin(context.leaving());
+        context.allocator().draining().begin(context.leaving());
         draining = true;
     }
 
@@ -149,7 +149,7 @@ final class Drain implements AutoCloseable {
     }
 
     private long arrivals() {
-        return context.pinset().draining().arrivals(context.leaving());
+        return context.allocator().draining().arrivals(context.leaving());
     }
 
     private ClusterException refusal(DrainPass pass, String reason) {
@@ -165,7 +165,7 @@ final class Drain implements AutoCloseable {
     public void close() {
         if (draining) {
             draining = false;
-            context.pinset().draining().end(context.leaving());
+            context.allocator().draining().end(context.leaving());
         }
         if (pass != null) {
             pass.close();

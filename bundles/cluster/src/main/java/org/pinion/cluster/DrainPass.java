@@ -81,10 +81,11 @@ final class DrainPass implements AutoCloseable {
      * @param leaving the peer that is being removed
      * @param others the other members, the best to ask first
      * @param state the pin set
-     * @param pinset allocates and moves
+     * @param allocator chooses the new holders
+     * @param mover moves the pins to them
      * @param now the time
      */
-    record Context(PeerId leaving, List<PeerId> others, PinState state, PinsetService pinset, InstantSource now) {}
+    record Context(PeerId leaving, List<PeerId> others, PinState state, PinAllocator allocator, PinMover mover, InstantSource now) {}
 
     private final Context context;
     private final Mode mode;
@@ -108,7 +109,7 @@ final class DrainPass implements AutoCloseable {
         this.mode = mode;
         this.everywhereSince = everywhereSince;
         this.retained = retained;
-        survey = context.pinset.mover().survey();
+        survey = context.mover.survey();
     }
 
     /** Works on the next batch; returns false when the pass is over. */
@@ -167,7 +168,7 @@ final class DrainPass implements AutoCloseable {
 
     private CompletionStage<Outcome> allocated(Pin pin) {
         allocated++;
-        List<PeerId> targets = context.pinset.replacing(pin, context.leaving);
+        List<PeerId> targets = context.allocator.replacing(pin, context.leaving);
         int required = ReplicaSurvey.required(pin);
         if (mode == Mode.CHECK) {
             return targets.stream().filter(survey::isAlive).count() >= required
@@ -177,8 +178,7 @@ final class DrainPass implements AutoCloseable {
         if (targets.isEmpty()) {
             return survey.ask(pin, context.leaving).thenApply(copy -> without(copy, Outcome.BLOCKED));
         }
-        return context.pinset
-                .mover()
+        return context.mover
                 .move(pin, targets, mode.worthKeeping)
                 .thenApply(step -> step.map(plan -> afterMove(pin, plan))
                         .orElse(mode.waits() ? Outcome.COPYING : Outcome.UNDER_REPLICATED));

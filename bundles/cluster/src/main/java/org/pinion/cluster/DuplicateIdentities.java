@@ -41,8 +41,6 @@ import org.pinion.spi.part.Part;
  * because the old connection does not answer. {@link #look} and the fields belong to the lane.
  */
 final class DuplicateIdentities implements ProblemSource {
-    static final String CODE = "identity-duplicated";
-
     /** A process can change its addresses between two answers, so one finding is not enough. */
     private static final int FINDINGS_NEEDED = 2;
 
@@ -73,7 +71,7 @@ final class DuplicateIdentities implements ProblemSource {
     DuplicateIdentities(LocalPeer peer, Lane lane) {
         this.lane = lane;
         host = peer.host();
-        problem = new LastingProblem(CODE, Duration.ZERO, peer.executors());
+        problem = new LastingProblem(ProblemCodes.IDENTITY_DUPLICATED, Duration.ZERO, peer.executors());
     }
 
     /** Starts the checks that are due. */

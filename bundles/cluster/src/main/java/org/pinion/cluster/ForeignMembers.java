@@ -26,9 +26,6 @@ import org.pinion.spi.part.Part;
 
 /** Reports live peers that have the network secret of this cluster but belong to another one. Any thread. */
 final class ForeignMembers implements ProblemSource {
-    /** Every member sees this problem by itself, so it is not sent in pings. */
-    static final String CODE = "cluster-differs";
-
     private static final int MAX_NAMED = 3;
 
     private final Part<Monitor> monitor;
@@ -38,7 +35,7 @@ final class ForeignMembers implements ProblemSource {
     ForeignMembers(LocalPeer peer) {
         monitor = peer.part(Monitor.class);
         boundary = new ClusterBoundary(peer);
-        problem = new LastingProblem(CODE, Duration.ZERO, peer.executors());
+        problem = new LastingProblem(ProblemCodes.CLUSTER_DIFFERS, Duration.ZERO, peer.executors());
     }
 
     /** How a peer's cluster differs from this one, as a clause; empty when it is not known to differ. */

@@ -36,7 +36,6 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 
 /** Readiness, metrics, alerts and garbage collection. */
@@ -55,14 +54,11 @@ final class HealthService implements Health {
     private final Part<Monitor> monitor;
     private final Part<IpfsRepo> repo;
     private final Readiness readiness;
-    private final Repinner alerts;
+    private final AlertHistory alerts;
     private final Known known;
     private final Workers workers;
 
-    /**
-     * Makes the service.
-     */
-    HealthService(LocalPeer peer, Readiness readiness, Repinner alerts, Known known) {
+    HealthService(LocalPeer peer, Readiness readiness, AlertHistory alerts) {
         self = peer.id();
         problems = peer.problems();
         config = peer.part(ClusterConfig.class);
@@ -72,7 +68,7 @@ final class HealthService implements Health {
         repo = peer.part(IpfsRepo.class);
         this.readiness = readiness;
         this.alerts = alerts;
-        this.known = known;
+        known = new Known(peer);
         workers = peer.workers();
     }
 
@@ -108,7 +104,7 @@ final class HealthService implements Health {
 
     @Override
     public List<Alert> alerts() {
-        return alerts.history();
+        return alerts.latest();
     }
 
     @Override
@@ -166,7 +162,7 @@ final class HealthService implements Health {
                 return results;
             }
             ClusterException cause = ClusterException.of(failure);
-            if (!(cause instanceof RpcException rpc && rpc.kind() == RpcException.Kind.AUTHORIZATION)) {
+            if (!RpcFailures.isUnauthorized(cause)) {
                 results.add(failed(member, String.valueOf(cause.getMessage())));
             }
             return results;

@@ -25,7 +25,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.informer.Informer;
 
 /** All informers of this peer. Any thread. */
-@Component(service = Informers.class)
+@Component(name = "org.pinion.cluster.Informers", service = Informers.class)
 public final class Informers {
     private final List<Informer> all = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

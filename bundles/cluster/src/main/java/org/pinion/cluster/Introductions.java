@@ -65,7 +65,7 @@ final class Introductions implements HostListener {
     private final Part<Consensus> consensus;
     private final Part<IpfsSwarm> swarm;
     private final Peers peers;
-    private final Loops loops;
+    private final HeartbeatModule heartbeat;
     private final Lane lane;
     private final Set<PeerId> asking = new HashSet<>();
     private final Set<PeerId> introduced = new HashSet<>();
@@ -75,7 +75,7 @@ final class Introductions implements HostListener {
     private @Nullable IpfsSwarm dialledWith;
     private boolean bootstrapped;
 
-    Introductions(LocalPeer peer, Peers peers, Loops loops) {
+    Introductions(LocalPeer peer, Peers peers, HeartbeatModule heartbeat) {
         self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
@@ -84,7 +84,7 @@ final class Introductions implements HostListener {
         consensus = peer.part(Consensus.class);
         swarm = peer.part(IpfsSwarm.class);
         this.peers = peers;
-        this.loops = loops;
+        this.heartbeat = heartbeat;
         lane = executors.lane("cluster.peers", MAX_QUEUED);
         nodes = new MemberNodes(peer, lane);
     }
@@ -102,7 +102,7 @@ final class Introductions implements HostListener {
     @Override
     public void peerIdentified(org.pinion.libp2p.api.PeerInfo info) {
         if (info.protocols().contains(Versions.RPC_PROTOCOL)) {
-            loops.bookPing(info.id());
+            heartbeat.assumeAlive(info.id());
             lane.execute(() -> introduce(info.id()));
         }
     }

@@ -63,14 +63,14 @@ final class Known {
         }
         String clock = own ? "" : clocks.describe(peer);
         if (!clock.isEmpty()) {
-            all.put(Clocks.APART, clock);
+            all.put(ProblemCodes.CLOCKS_APART, clock);
         }
         String cluster = foreign.describe(peer);
         if (!cluster.isEmpty()) {
-            all.put(ForeignMembers.CODE, cluster);
+            all.put(ProblemCodes.CLUSTER_DIFFERS, cluster);
         }
         if (!own && room.full().contains(peer)) {
-            all.putIfAbsent(Room.DISK_FULL, Room.TEXT);
+            all.putIfAbsent(ProblemCodes.DISK_FULL, Room.TEXT);
         }
         return all.entrySet().stream()
                 .map(problem -> problem.getKey() + ": " + problem.getValue())

@@ -72,10 +72,7 @@ final class MemberNodes {
         if (told == null || id == null || told.addresses().isEmpty()) {
             return;
         }
-        List<Multiaddr> addresses = told.addresses().stream()
-                .map(address -> address.peerId().isPresent() ? address : address.withPeerId(id))
-                .toList();
-        Node node = new Node(id, addresses);
+        Node node = new Node(id, dialable(id, told.addresses()));
         nodes.put(member, node);
         unmet.put(member, 0);
         dial(member, node);
@@ -99,6 +96,13 @@ final class MemberNodes {
                 dial(waiting.getKey(), node);
             }
         }
+    }
+
+    /** The addresses of an IPFS node, each ending in its id. */
+    static List<Multiaddr> dialable(PeerId node, List<Multiaddr> addresses) {
+        return addresses.stream()
+                .map(address -> address.peerId().isPresent() ? address : address.withPeerId(node))
+                .toList();
     }
 
     private void dial(PeerId member, Node node) {

@@ -21,8 +21,6 @@ import org.pinion.spi.health.ProblemSource;
 
 /** Whether this peer's IPFS node answers. Any thread. */
 final class NodeAway implements ProblemSource {
-    /** Code of the problem that it does not. */
-    static final String CODE = "ipfs-away";
     /** A node that is started again is no problem. */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -31,7 +29,7 @@ final class NodeAway implements ProblemSource {
 
     NodeAway(LocalPeer peer, OwnNode node) {
         this.node = node;
-        away = new LastingProblem(CODE, PATIENCE, peer.executors());
+        away = new LastingProblem(ProblemCodes.IPFS_AWAY, PATIENCE, peer.executors());
     }
 
     @Override

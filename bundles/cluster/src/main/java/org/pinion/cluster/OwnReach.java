@@ -26,9 +26,7 @@ import org.pinion.spi.part.Part;
 
 /** Whether members outside this peer's network can reach its cluster host. Any thread. */
 final class OwnReach implements ReachSource, ProblemSource {
-    static final String NETWORK = "cluster";
-    /** Code of the problem that nobody can come in. */
-    static final String UNREACHABLE = "unreachable";
+    
     /** A relay may be found, or a router restart. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -37,12 +35,12 @@ final class OwnReach implements ReachSource, ProblemSource {
 
     OwnReach(LocalPeer peer) {
         host = peer.host();
-        problem = new LastingProblem(UNREACHABLE, PATIENCE, peer.executors());
+        problem = new LastingProblem(ProblemCodes.UNREACHABLE, PATIENCE, peer.executors());
     }
 
     @Override
     public String network() {
-        return NETWORK;
+        return ProblemSources.CLUSTER_NETWORK;
     }
 
     @Override

@@ -25,6 +25,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.cluster.PinsetImport.Progress;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
@@ -66,13 +67,13 @@ final class PeerRemover implements PeerRemoval {
     private final Part<PinState> state;
     private final Part<PinTracker> tracker;
     private final Part<RpcClient> rpc;
-    private final PinsetService pinset;
+    private final PlacementModule placement;
     private final Consumer<PeerId> forget;
     private final Lane timers;
     private volatile boolean closed;
 
     /** {@code forget} takes a peer out of the peerstore. */
-    PeerRemover(LocalPeer peer, PinsetService pinset, Consumer<PeerId> forget) {
+    PeerRemover(LocalPeer peer, PlacementModule placement, Consumer<PeerId> forget) {
         self = peer.id();
         executors = peer.executors();
         workers = peer.workers();
@@ -84,7 +85,7 @@ final class PeerRemover implements PeerRemoval {
         state = peer.part(PinState.class);
         tracker = peer.part(PinTracker.class);
         rpc = peer.part(RpcClient.class);
-        this.pinset = pinset;
+        this.placement = placement;
         this.forget = forget;
         timers = executors.lane("cluster.removals", MAX_QUEUED);
     }
@@ -146,7 +147,7 @@ final class PeerRemover implements PeerRemoval {
                 try {
                     return stream.next();
                 } catch (RpcException e) {
-                    if (ReplicaSurvey.isUnknownMethod(e) || e.kind() == RpcException.Kind.AUTHORIZATION) {
+                    if (RpcFailures.isUnknownMethod(e) || RpcFailures.isUnauthorized(e)) {
                         return null;
                     }
                     throw e;
@@ -253,7 +254,7 @@ final class PeerRemover implements PeerRemoval {
                 step = null;
                 return;
             }
-            DrainPass.Context context = new DrainPass.Context(peer, others, state.get(), pinset, executors.clock());
+            DrainPass.Context context = new DrainPass.Context(peer, others, state.get(), placement.allocator(), placement.mover(), executors.clock());
             reachable = isReachable(peer);
             if (reachable && !force) {
                 catchUp();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -41,7 +42,6 @@ import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 
 /** The members: who they are, how they come and go. */
@@ -58,14 +58,13 @@ final class PeersService implements Peers {
     private final Part<Membership> membership;
     private final Flows flows;
     private final Known known;
-    private final Loops loops;
+    private final OwnNode node;
+    private final Consumer<PeerId> joined;
     private final PeerRemover remover;
     private final SettingsComparison comparison;
 
-    /**
-     * Makes the service.
-     */
-    PeersService(LocalPeer peer, Known known, Loops loops, PeerRemover remover) {
+    /** {@code joined} is called with the peer through which this one has joined a cluster. */
+    PeersService(LocalPeer peer, OwnNode node, PeerRemover remover, Consumer<PeerId> joined) {
         here = peer;
         self = peer.id();
         config = peer.part(ClusterConfig.class);
@@ -75,8 +74,9 @@ final class PeersService implements Peers {
         consensus = peer.part(Consensus.class);
         membership = peer.part(Membership.class);
         flows = new Flows(peer, config, host);
-        this.known = known;
-        this.loops = loops;
+        known = new Known(peer);
+        this.node = node;
+        this.joined = joined;
         this.remover = remover;
         comparison = new SettingsComparison(peer);
     }
@@ -107,7 +107,7 @@ final class PeersService implements Peers {
                 "",
                 Versions.RPC_PROTOCOL,
                 "",
-                loops.node().now(),
+                node.now(),
                 config.get().settings().peername(),
                 known.problems(self),
                 known.reachability(self));
@@ -141,9 +141,7 @@ final class PeersService implements Peers {
                                         .withReachability(known.reachability(member));
                     }
                     ClusterException cause = ClusterException.of(failure);
-                    boolean refused =
-                            cause instanceof RpcException rpc && rpc.kind() == RpcException.Kind.AUTHORIZATION;
-                    return refused ? null : PeerInfo.failed(member, String.valueOf(cause.getMessage()));
+                    return RpcFailures.isUnauthorized(cause) ? null : PeerInfo.failed(member, String.valueOf(cause.getMessage()));
                 })
                 .toCompletableFuture();
     }
@@ -261,7 +259,7 @@ final class PeersService implements Peers {
                 .thenCompose(connected ->
                         rpc.call(client -> client.call(peer, RpcMethods.CLUSTER_PEER_ADD, self, CALL_TIMEOUT)))
                 .thenApply(added -> {
-                    loops.joined(peer);
+                    joined.accept(peer);
                     Routing routing = this.routing.now();
                     if (routing != null) {
                         routing.refresh();
@@ -278,7 +276,7 @@ final class PeersService implements Peers {
     @Override
     public CompletionStage<IpfsId> ipfsId(PeerId peer) {
         if (peer.equals(self)) {
-            return CompletableFuture.completedFuture(loops.node().now());
+            return CompletableFuture.completedFuture(node.now());
         }
         PingValue ping = known.of(peer);
         return CompletableFuture.completedFuture(new IpfsId(ping.ipfsId(), ping.ipfsAddresses(), ""));

@@ -27,6 +27,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.cluster.PinsetImport.Progress;
+import org.pinion.spi.cluster.PinsetImport.Wishes;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
@@ -51,8 +53,8 @@ final class PinImport implements PinsetImport {
     private final Part<PinText> text;
     private final Part<PinCodec> codec;
 
-    PinImport(LocalPeer peer, PinsetService pinset) {
-        saved = new SavedPins(peer, pinset);
+    PinImport(LocalPeer peer, Commits writer, PlacementModule placement) {
+        saved = new SavedPins(peer, writer, placement);
         executors = peer.executors();
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);

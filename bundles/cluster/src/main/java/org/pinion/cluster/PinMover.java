@@ -44,17 +44,16 @@ final class PinMover {
     private final Workers workers;
     private final Part<PinState> state;
     private final Part<Consensus> consensus;
-    private final Function<Pin, CompletionStage<Pin>> log;
+    private final Commits writer;
     private final ReplicaSurvey survey;
     private final ConditionalWrites writes;
     private final PendingMoves pending;
 
-    /** {@code log} writes a pin as it is. */
-    PinMover(LocalPeer peer, Function<Pin, CompletionStage<Pin>> log) {
+    PinMover(LocalPeer peer, Commits writer) {
         workers = peer.workers();
         state = peer.part(PinState.class);
         consensus = peer.part(Consensus.class);
-        this.log = log;
+        this.writer = writer;
         survey = new ReplicaSurvey(peer);
         writes = new ConditionalWrites(peer);
         pending = new PendingMoves(peer, this::finish);
@@ -73,18 +72,28 @@ final class PinMover {
     }
 
     /**
-     * Writes a pin that a user asked for.
+     * Writes a pin whose allocations the caller chose. The holders of {@code stored} stay allocated until the new ones have
+     * their copies.
      *
-     * @param substitutes holders that may take the place of a target that lacks the content
      * @return the pin as written, with its sources among the allocations
      */
-    CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored, Predicate<PeerId> substitutes) {
+    CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored) {
+        return write(wanted, stored, peer -> false);
+    }
+
+    /** Writes a pin whose allocations the allocator chose; candidates that hold a complete copy are preferred to those. */
+    CompletionStage<Pin> write(PinAllocator.Allocated allocated, @Nullable Pin stored) {
+        return write(allocated.pin(), stored, allocated.candidates()::contains);
+    }
+
+    /** {@code substitutes} are the holders that may take the place of a target that lacks the content. */
+    private CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored, Predicate<PeerId> substitutes) {
         if (stored == null || wanted.isEverywhere() || wanted.type() == PinType.META) {
-            return log.apply(wanted);
+            return writer.logPin(wanted);
         }
         List<PeerId> holders = holders(stored, substitutes);
         if (wanted.allocations().containsAll(holders)) {
-            return log.apply(wanted);
+            return writer.logPin(wanted);
         }
         return surveyed(stored, holders, wanted.allocations(), states -> {
             List<PeerId> targets = MovePlan.preferComplete(
@@ -94,7 +103,7 @@ final class PinMover {
                     states);
             MovePlan plan = MovePlan.of(
                     holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
-            return then(log.apply(wanted.withAllocations(plan.allocations())), written -> {
+            return then(writer.logPin(wanted.withAllocations(plan.allocations())), written -> {
                 if (!plan.sources().isEmpty()) {
                     pending.add(written.cid(), plan.sources());
                 }
@@ -134,7 +143,7 @@ final class PinMover {
                 return CompletableFuture.completedFuture(Optional.of(plan));
             }
             CompletableFuture<Boolean> write = writes.replace(
-                            stored, stored.withAllocations(plan.allocations()), log::apply)
+                            stored, stored.withAllocations(plan.allocations()), writer::logPin)
                     .toCompletableFuture();
             return then(write.exceptionally(failure -> false), stands -> {
                 // A write that timed out may be applied yet, and one that was overtaken has restored another peer's

@@ -38,8 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Everybody in this peer who knows what is wrong with it, and everybody who wants to hear of it. Any thread. */
-@Component(service = ProblemSources.class)
+@Component(name = "org.pinion.cluster.ProblemSources", service = ProblemSources.class)
 public final class ProblemSources {
+    /** The name under which the reachability of the cluster host is reported. */
+    static final String CLUSTER_NETWORK = "cluster";
+
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
 
     private final List<ProblemSource> sources = new CopyOnWriteArrayList<>();
@@ -117,15 +120,15 @@ public final class ProblemSources {
 
     /** Whether others can reach its cluster host, one line; empty when nobody knows. */
     String reachability() {
-        return reach().getOrDefault(OwnReach.NETWORK, Reach.UNKNOWN).text();
+        return reach().getOrDefault(CLUSTER_NETWORK, Reach.UNKNOWN).text();
     }
 
     /** What the other members should hear of. */
     SortedMap<String, Problem> forOthers() {
         SortedMap<String, Problem> all = byCode();
-        all.remove(Clocks.APART);
-        all.remove(Copies.TOO_FEW);
-        all.remove(ForeignMembers.CODE);
+        all.remove(ProblemCodes.CLOCKS_APART);
+        all.remove(ProblemCodes.TOO_FEW_COPIES);
+        all.remove(ProblemCodes.CLUSTER_DIFFERS);
         return all;
     }
 

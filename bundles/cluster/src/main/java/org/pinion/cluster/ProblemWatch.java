@@ -43,9 +43,6 @@ import org.pinion.spi.part.Part;
 final class ProblemWatch {
     static final Duration ROUND = Duration.ofSeconds(5);
 
-    /** Code of the problem that a peer has another network secret. */
-    static final String SECRET_DIFFERS = "secret-differs";
-
     private static final int MAX_QUEUED = 16;
     private static final int MAX_FOREIGN = 10_000;
 
@@ -74,7 +71,7 @@ final class ProblemWatch {
      *
      * @param pingNow sends this peer's problems to the others
      */
-    ProblemWatch(LocalPeer peer, PinsetService pinset, Runnable pingNow) {
+    ProblemWatch(LocalPeer peer,  Runnable pingNow) {
         self = peer.id();
         executors = peer.executors();
         problems = peer.problems();
@@ -84,7 +81,7 @@ final class ProblemWatch {
         config = peer.part(ClusterConfig.class);
         known = new Known(peer);
         absent = new Absent(peer);
-        unmeasured = new Unmeasured(peer, pinset);
+        unmeasured = new Unmeasured(peer);
         copies = new Copies(peer);
         this.pingNow = pingNow;
         lane = executors.lane("cluster.problems", MAX_QUEUED);
@@ -133,18 +130,18 @@ final class ProblemWatch {
 
     /** What others do not say of themselves: because they are away, of another make, or do not know it. */
     private void seen(Map<Trouble, String> all, Map<Trouble, Instant> since) {
-        room.full().forEach(peer -> all.putIfAbsent(new Trouble(peer, Room.DISK_FULL), Room.TEXT));
+        room.full().forEach(peer -> all.putIfAbsent(new Trouble(peer, ProblemCodes.DISK_FULL), Room.TEXT));
         unmeasured.look().forEach((peer, text) -> {
-            if (!all.containsKey(new Trouble(peer, NodeAway.CODE))) {
-                all.put(new Trouble(peer, Unmeasured.CODE), text);
+            if (!all.containsKey(new Trouble(peer, ProblemCodes.IPFS_AWAY))) {
+                all.put(new Trouble(peer, ProblemCodes.METRICS_MISSING), text);
             }
         });
         absent.now().forEach((peer, when) -> {
-            all.put(new Trouble(peer, Absent.CODE), absent.text());
-            since.put(new Trouble(peer, Absent.CODE), when);
+            all.put(new Trouble(peer, ProblemCodes.PEER_AWAY), absent.text());
+            since.put(new Trouble(peer, ProblemCodes.PEER_AWAY), when);
         });
         if (host.now() instanceof RoutedHost routed) {
-            routed.strangers().forEach((peer, text) -> all.put(new Trouble(peer, SECRET_DIFFERS), text));
+            routed.strangers().forEach((peer, text) -> all.put(new Trouble(peer, ProblemCodes.SECRET_DIFFERS), text));
         }
     }
 
@@ -162,10 +159,14 @@ final class ProblemWatch {
         Trouble trouble = change.trouble();
         boolean own = trouble.peer().equals(self);
         if (own) {
-            ClusterEvents.problem(change);
+            switch (change.step()) {
+                case BEGAN -> ClusterEvents.problemBegan(trouble.code(), change.text());
+                case LASTS -> ClusterEvents.problemLasts(trouble.code(), change.lasted(), change.text());
+                case OVER -> ClusterEvents.problemEnded(trouble.code(), change.lasted());
+            }
         }
         // that pings stopped is an alert already
-        if (change.step() == Episodes.Step.BEGAN && !trouble.code().equals(Absent.CODE)) {
+        if (change.step() == Episodes.Step.BEGAN && !trouble.code().equals(ProblemCodes.PEER_AWAY)) {
             if (!own) {
                 ClusterEvents.problemOf(trouble.peer(), trouble.code(), change.text());
             }

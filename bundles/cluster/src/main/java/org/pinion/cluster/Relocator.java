@@ -75,7 +75,8 @@ final class Relocator implements StatusListener {
     private final Part<PinState> state;
     private final Part<Allocator> allocator;
     private final Part<IpfsConnector> ipfs;
-    private final PinsetService pinset;
+    private final PinAllocator placement;
+    private final ConditionalWrites writes;
     private final Room room;
     private final Lane lane;
     private final Set<Cid> waiting = new HashSet<>();
@@ -84,7 +85,7 @@ final class Relocator implements StatusListener {
     /** How often a pin went away from here, and when that was first. */
     private record Moves(int count, long sinceNanos) {}
 
-    Relocator(LocalPeer peer, PinsetService pinset) {
+    Relocator(LocalPeer peer, PinAllocator placement, ConditionalWrites writes) {
         self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
@@ -93,7 +94,8 @@ final class Relocator implements StatusListener {
         state = peer.part(PinState.class);
         allocator = peer.part(Allocator.class);
         ipfs = peer.part(IpfsConnector.class);
-        this.pinset = pinset;
+        this.placement = placement;
+        this.writes = writes;
         room = new Room(peer);
         lane = executors.lane("cluster.relocate", MOST_WAITING);
     }
@@ -162,9 +164,7 @@ final class Relocator implements StatusListener {
         }
         List<PeerId> holders = new ArrayList<>(pin.allocations());
         holders.set(holders.indexOf(self), next);
-        CompletionStage<Boolean> written = pinset.mover()
-                .writes()
-                .replace(pin, pin.withAllocations(holders), changed -> {
+        CompletionStage<Boolean> written = writes.replace(pin, pin.withAllocations(holders), changed -> {
                     write(changed, next);
                     return CompletableFuture.completedFuture(null);
                 });
@@ -187,7 +187,7 @@ final class Relocator implements StatusListener {
         Set<PeerId> not = room.full();
         not.addAll(pin.allocations());
         Map<PeerId, Map<String, Metric>> candidates =
-                pinset.candidates(not, config.get().settings());
+                placement.candidates(not, config.get().settings());
         if (candidates.isEmpty()) {
             return null;
         }

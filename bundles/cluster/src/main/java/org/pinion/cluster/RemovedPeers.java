@@ -29,7 +29,7 @@ import org.pinion.spi.part.Part;
  */
 final class RemovedPeers {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final int MAX_QUEUED = 64;
+    
 
     private final PeerId self;
     private final Part<Host> host;
@@ -39,16 +39,16 @@ final class RemovedPeers {
     private Set<PeerId> members = Set.of();
     private boolean hadMemberList;
 
-    RemovedPeers(LocalPeer peer) {
+    RemovedPeers(LocalPeer peer, Lane lane) {
         self = peer.id();
         host = peer.host();
         consensus = peer.part(Consensus.class);
         quorum = peer.part(Quorum.class);
-        lane = peer.executors().lane("cluster.members", MAX_QUEUED);
+        this.lane = lane;
     }
 
     void start() {
-        lane.execute(this::watch);
+        lane.executeAlways(this::watch);
     }
 
     /** Forgets a peer's addresses until it joins again. Any thread. */
@@ -84,7 +84,4 @@ final class RemovedPeers {
         hadMemberList = hasMemberList;
     }
 
-    void close() {
-        lane.close();
-    }
 }

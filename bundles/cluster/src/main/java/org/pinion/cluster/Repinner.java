@@ -13,11 +13,12 @@
  */
 package org.pinion.cluster;
 
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
@@ -25,7 +26,10 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.monitor.AlertListener;
@@ -40,58 +44,47 @@ import org.slf4j.LoggerFactory;
  * does this for the pins that it is closest to.
  */
 final class Repinner implements AlertListener {
-    static final int MAX_HISTORY = 1000;
-
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final int MAX_WAITING = 256;
+
+    /** A failed peer raises one alert, so a move that conflicts with another change has to be retried at once. */
+    private static final int REPIN_ATTEMPTS = 3;
 
     private final PeerId self;
     private final Part<ClusterConfig> config;
     private final WorkSharing sharing;
     private final Part<PinState> state;
     private final Part<Monitor> monitor;
-    private final PinsetService pinset;
+    private final Executors executors;
+    private final Flows flows;
+    private final PinAllocator allocator;
+    private final PinMover mover;
     private final Lane lane;
-    private final ArrayDeque<Alert> history = new ArrayDeque<>();
     private final Set<PeerId> waiting = new HashSet<>();
     /** Peers whose pings have stopped, the oldest first; owned by the lane. */
     private final Set<PeerId> failed = new LinkedHashSet<>();
 
     private volatile boolean stopped;
 
-    Repinner(LocalPeer peer, PinsetService pinset) {
+    Repinner(LocalPeer peer, PinAllocator allocator, PinMover mover) {
         self = peer.id();
         config = peer.part(ClusterConfig.class);
         sharing = new WorkSharing(peer);
         state = peer.part(PinState.class);
         monitor = peer.part(Monitor.class);
-        this.pinset = pinset;
-        lane = peer.executors().lane("cluster.repin", MAX_WAITING);
-    }
-
-    /** The latest alerts, newest first. */
-    List<Alert> history() {
-        synchronized (history) {
-            return List.copyOf(history);
-        }
+        executors = peer.executors();
+        flows = new Flows(peer, config, state, peer.part(Consensus.class), monitor, peer.part(Allocator.class));
+        this.allocator = allocator;
+        this.mover = mover;
+        lane = executors.lane("cluster.repin", MAX_WAITING);
     }
 
     @Override
     public void alert(Alert alert) {
         PeerId peer = alert.metric().peer();
         ClusterConfig config = this.config.now();
-        // a follower cares for nobody but itself
-        if (config == null || config.settings().followerMode() && !peer.equals(self)) {
-            return;
-        }
-        synchronized (history) {
-            if (history.size() == MAX_HISTORY) {
-                history.removeLast();
-            }
-            history.addFirst(alert);
-        }
         boolean gone = alert.metric().name().equals("ping") && !peer.equals(self);
-        if (!gone || config.settings().disableRepinning()) {
+        if (!gone || config == null || config.settings().followerMode() || config.settings().disableRepinning()) {
             return;
         }
         synchronized (waiting) {
@@ -136,16 +129,16 @@ final class Repinner implements AlertListener {
                         .findFirst()
                         .orElse(null);
                 if (holder != null && !pin.isEverywhere() && ours.test(pin.cid())) {
-                    moved += repin(pin.cid(), holder) ? 1 : 0;
+                    moved += repinAndWait(pin.cid(), holder) ? 1 : 0;
                 }
             }
         }
         return moved;
     }
 
-    private boolean repin(Cid cid, PeerId peer) {
+    private boolean repinAndWait(Cid cid, PeerId peer) {
         try {
-            return Waits.written(pinset.repin(cid, peer));
+            return Waits.written(repin(cid, peer));
         } catch (RuntimeException e) {
             LOG.warn(
                     "{} cannot be moved from {}: {}",
@@ -154,6 +147,35 @@ final class Repinner implements AlertListener {
                     ClusterException.of(e).getMessage());
             return false;
         }
+    }
+
+    /**
+     * Moves a pin away from a failed peer, if it has too few copies without that one.
+     *
+     * @return whether it was moved
+     */
+    CompletionStage<Boolean> repin(Cid cid, PeerId failed) {
+        return repin(cid, failed, REPIN_ATTEMPTS);
+    }
+
+    private CompletionStage<Boolean> repin(Cid cid, PeerId failed, int attempts) {
+        return flows.begin(() -> {
+            Pin pin = state.get().get(cid).orElse(null);
+            if (attempts == 0
+                    || pin == null
+                    || pin.isExpired(executors.clock().instant())
+                    || !pin.allocations().contains(failed)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            List<PeerId> targets =
+                    allocator.allocate(pin, pin, Set.of(failed), config.get().settings()).pin().allocations();
+            return targets.equals(pin.allocations())
+                    ? CompletableFuture.completedFuture(false)
+                    : mover.move(pin, targets, MovePlan.UNLESS_FAILED)
+                            .thenCompose(step -> step.isPresent()
+                                    ? CompletableFuture.completedFuture(true)
+                                    : repin(cid, failed, attempts - 1));
+        });
     }
 
     void close() {

@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.exec.Executors;
@@ -36,7 +35,6 @@ import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 
 /** Asks peers whether they have a complete copy of a pin. Any thread; completions may run on an event loop. */
@@ -112,14 +110,9 @@ final class ReplicaSurvey implements ReplicaCheck {
             return tracker.call(local -> PinReconciler.verifiedStatus(local, cid));
         }
         return rpc.call(client -> client.call(peer, RpcMethods.TRACKER_VERIFIED_STATUS, cid, TIMEOUT)
-                .exceptionallyCompose(failure -> isUnknownMethod(failure)
+                .exceptionallyCompose(failure -> RpcFailures.isUnknownMethod(failure)
                         ? client.call(peer, RpcMethods.TRACKER_STATUS, cid, TIMEOUT)
                         : CompletableFuture.failedFuture(failure)));
     }
 
-    /** Whether a call failed because the peer is of IPFS Cluster, or of a release without the method. */
-    static boolean isUnknownMethod(Throwable failure) {
-        return ClusterException.of(failure) instanceof RpcException refused
-                && refused.kind() == RpcException.Kind.SERVER;
-    }
 }

@@ -13,14 +13,13 @@
  */
 package org.pinion.cluster;
 
-import java.time.Instant;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
-import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
@@ -28,22 +27,19 @@ import org.pinion.spi.part.Part;
 
 /** Which members have no room for more: they say so, or their free space is 0, whoever made them. Any thread. */
 final class Room implements ProblemSource {
-    /** Code of the problem that a peer is full. */
-    static final String DISK_FULL = "disk-full";
-
     static final String TEXT =
             "its IPFS node has no room (freespace is 0); unpin something and collect garbage, or give it more";
 
     private static final String SPACE = "freespace";
 
     private final PeerId self;
-    private final Executors executors;
+    
     private final Part<Monitor> monitor;
-    private volatile @Nullable Instant since;
+    private final LastingProblem problem;
 
     Room(LocalPeer peer) {
         self = peer.id();
-        executors = peer.executors();
+        problem = new LastingProblem(ProblemCodes.DISK_FULL, Duration.ZERO, peer.executors());
         monitor = peer.part(Monitor.class);
     }
 
@@ -61,7 +57,7 @@ final class Room implements ProblemSource {
         }
         for (Metric ping : monitor.latest("ping")) {
             if (ping.value().contains(PingValue.PROBLEMS)
-                    && PingValue.parse(ping.value()).problems().containsKey(DISK_FULL)) {
+                    && PingValue.parse(ping.value()).problems().containsKey(ProblemCodes.DISK_FULL)) {
                 full.add(ping.peer());
             }
         }
@@ -73,15 +69,6 @@ final class Room implements ProblemSource {
         Monitor monitor = this.monitor.now();
         boolean full = monitor != null
                 && monitor.latest(SPACE).stream().anyMatch(space -> space.peer().equals(self) && space.weight() <= 0);
-        if (!full) {
-            since = null;
-            return List.of();
-        }
-        Instant began = since;
-        if (began == null) {
-            began = executors.clock().instant();
-            since = began;
-        }
-        return List.of(new Problem(DISK_FULL, TEXT, began));
+        return problem.look(full ? TEXT : null);
     }
 }

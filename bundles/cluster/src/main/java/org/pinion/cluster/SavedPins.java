@@ -29,13 +29,17 @@ import org.pinion.spi.part.Part;
 
 /** Puts pins of an earlier time, or of another cluster, into the pin set as they were. */
 final class SavedPins {
-    private final PinsetService pinset;
+    private final Commits writer;
+    private final PinAllocator allocator;
+    private final PinMover mover;
     private final Flows flows;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
 
-    SavedPins(LocalPeer peer, PinsetService pinset) {
-        this.pinset = pinset;
+    SavedPins(LocalPeer peer, Commits writer, PlacementModule placement) {
+        this.writer = writer;
+        allocator = placement.allocator();
+        mover = placement.mover();
         config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
         flows = new Flows(peer, config, consensus);
@@ -64,9 +68,9 @@ final class SavedPins {
 
     /** Writes the result of {@link #here}, allocated again if its peers do not suit its replication factors. */
     CompletionStage<Pin> put(Pin pin, @Nullable Pin stored) {
-        return flows.patiently(PinsetService::isUnmeasured, () -> {
-            Pin placed = hasItsPeers(pin) && !isReduced(pin, stored) ? null : placed(pin);
-            return placed == null ? pinset.write(pin, stored) : pinset.writeAllocated(placed, stored);
+        return flows.patiently(PinAllocator::isUnmeasured, () -> {
+            PinAllocator.Allocated placed = hasItsPeers(pin) && !isReduced(pin, stored) ? null : placed(pin);
+            return placed == null ? mover.write(pin, stored) : mover.write(placed, stored);
         });
     }
 
@@ -80,7 +84,7 @@ final class SavedPins {
 
     /** Removes a pin, whatever belongs to it: that is a pin of its own. */
     CompletionStage<Pin> remove(Pin pin) {
-        return flows.begin(() -> pinset.logUnpin(pin));
+        return flows.begin(() -> writer.logUnpin(pin));
     }
 
     private ClusterSettings settings() {
@@ -97,9 +101,9 @@ final class SavedPins {
     }
 
     /** Null if there are too few peers. */
-    private @Nullable Pin placed(Pin pin) {
+    private PinAllocator.@Nullable Allocated placed(Pin pin) {
         try {
-            return pin.withAllocations(pinset.allocate(pin, pin, Set.of(), settings()));
+            return allocator.allocate(pin, pin, Set.of(), settings());
         } catch (ClusterException e) {
             if (e.code() == ErrorCode.NOT_ENOUGH_PEERS) {
                 return null;

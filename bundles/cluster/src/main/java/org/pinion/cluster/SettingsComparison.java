@@ -27,7 +27,6 @@ import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.spi.rpc.SharedSettings;
 
@@ -75,7 +74,7 @@ final class SettingsComparison {
 
     private static ClusterException explained(PeerId peer, Throwable failure) {
         ClusterException cause = ClusterException.of(failure);
-        return cause instanceof RpcException rpc && rpc.kind() == RpcException.Kind.SERVER
+        return RpcFailures.isUnknownMethod(cause)
                 ? new ClusterException(
                         ErrorCode.NOT_SUPPORTED,
                         "peer " + peer + " cannot tell its settings: it runs another program, or an older version",

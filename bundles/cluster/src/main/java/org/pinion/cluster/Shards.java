@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,9 +31,9 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Executors;
@@ -226,7 +227,7 @@ final class Shards {
 
     private static byte[] key(Cid shard) {
         byte[] cid = shard.bytes();
-        byte[] key = java.util.Arrays.copyOf(KEPT, KEPT.length + cid.length);
+        byte[] key = Arrays.copyOf(KEPT, KEPT.length + cid.length);
         System.arraycopy(cid, 0, key, KEPT.length, cid.length);
         return key;
     }
@@ -253,7 +254,7 @@ final class Shards {
         try (Cursor<Row> rows = store.scan(Space.META, KEPT, KEPT_END)) {
             for (Row row = rows.next(); row != null && shards.size() < KEPT_AT_ONCE; row = rows.next()) {
                 byte[] key = row.key();
-                Cid cid = Cid.ofBytes(java.util.Arrays.copyOfRange(key, KEPT.length, key.length));
+                Cid cid = Cid.ofBytes(Arrays.copyOfRange(key, KEPT.length, key.length));
                 Pin pin = this.state.get().get(cid).orElse(null);
                 if (pin == null || pin.type() != PinType.SHARD) {
                     done.delete(Space.META, key);

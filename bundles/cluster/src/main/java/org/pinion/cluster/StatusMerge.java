@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,6 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.rpc.RpcException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +100,7 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
         Instant now = clock.instant();
         failed.forEach(
                 (peer, error) -> peers.putIfAbsent(peer, known.status(peer, TrackerStatus.CLUSTER_ERROR, now, error)));
-        PinInfo top = java.util.Objects.requireNonNull(shown, "a lowest CID comes from some source");
+        PinInfo top = Objects.requireNonNull(shown, "a lowest CID comes from some source");
         return new GlobalPinInfo(
                 cid, top.name(), top.allocations(), top.origins(), top.created(), top.metadata(), peers);
     }
@@ -125,7 +125,7 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
     }
 
     private void fail(PeerId peer, ClusterException failure) {
-        if (failure instanceof RpcException refused && refused.kind() == RpcException.Kind.AUTHORIZATION) {
+        if (RpcFailures.isUnauthorized(failure)) {
             LOG.debug("{} does not let us ask it: {}", peer, failure.getMessage());
             return;
         }

@@ -16,6 +16,7 @@ package org.pinion.cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,6 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethod;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.spi.state.PinState;
@@ -56,11 +56,6 @@ import org.pinion.spi.state.PinState;
 /** Status and recovery, from this peer's tracker and those of the others. */
 final class StatusService implements PinStatuses {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
-    /** A stream may pause while the other side compares with its IPFS node, but not for ever. */
-    private static final Duration STREAM_IDLE = Duration.ofMinutes(2);
-    /** The reference lists all pins of its IPFS node before it sends a row, for which it gives that node five minutes. */
-    private static final Duration FOREIGN_IDLE = Duration.ofMinutes(6);
-
     private final PeerId self;
     private final Executors executors;
     private final Part<ClusterConfig> config;
@@ -70,14 +65,11 @@ final class StatusService implements PinStatuses {
     private final Part<PinState> state;
     private final Part<PinTracker> tracker;
     private final Flows flows;
-    private final PinsetService pinset;
+    private final Shards shards;
     private final Known known;
     private final Workers workers;
 
-    /**
-     * Makes the service.
-     */
-    StatusService(LocalPeer peer, PinsetService pinset, Known known) {
+    StatusService(LocalPeer peer, Shards shards) {
         self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
@@ -87,8 +79,8 @@ final class StatusService implements PinStatuses {
         state = peer.part(PinState.class);
         tracker = peer.part(PinTracker.class);
         flows = new Flows(peer, config, state, consensus, tracker);
-        this.pinset = pinset;
-        this.known = known;
+        this.shards = shards;
+        known = new Known(peer);
         workers = peer.workers();
     }
 
@@ -114,7 +106,7 @@ final class StatusService implements PinStatuses {
             if (pin.type() != PinType.META) {
                 return this.tracker.get().recover(cid);
             }
-            return pinset.shards().all(pin).thenCompose(this::recoverEach);
+            return shards.all(pin).thenCompose(this::recoverEach);
         });
     }
 
@@ -139,39 +131,28 @@ final class StatusService implements PinStatuses {
 
     @Override
     public Cursor<GlobalPinInfo> statusAll(StatusFilter filter) {
-        return merged(tracker -> tracker.statusAll(filter), peer -> statusAll(peer, filter));
+        return merged(tracker -> tracker.statusAll(filter), remote -> remote.statusAll(filter));
     }
 
     @Override
     public Cursor<GlobalPinInfo> recoverAll() {
-        return merged(PinTracker::recoverAll, peer -> open(peer, RpcMethods.CLUSTER_RECOVER_ALL_LOCAL, Cursor.empty()));
+        return merged(PinTracker::recoverAll, RemoteStatuses::recoverAll);
     }
 
     private Cursor<GlobalPinInfo> merged(
-            Function<PinTracker, Cursor<PinInfo>> local, Function<PeerId, Cursor<PinInfo>> remote) {
+            Function<PinTracker, Cursor<PinInfo>> local, Function<RemoteStatuses, Cursor<PinInfo>> remote) {
         Map<PeerId, CompletableFuture<Cursor<PinInfo>>> streams = new LinkedHashMap<>();
         for (PeerId peer : members()) {
             Supplier<Cursor<PinInfo>> opener =
-                    peer.equals(self) ? () -> local.apply(this.tracker.get()) : () -> remote.apply(peer);
+                    peer.equals(self) ? () -> local.apply(this.tracker.get()) : () -> sorted(peer, remote);
             streams.put(peer, workers.call("too many calls at once", opener));
         }
         return new StatusMerge(streams, known, executors.clock());
     }
 
-    private Cursor<PinInfo> statusAll(PeerId peer, StatusFilter filter) {
-        Supplier<Cursor<PinInfo>> oneByOne =
-                () -> open(peer, RpcMethods.TRACKER_STATUS_ALL, Cursor.of(List.of(filter)));
-        return Streams.isSorted(host.get(), peer)
-                ? new GroupedRows(
-                        rpc.get().stream(peer, RpcMethods.TRACKER_STATUS_ROWS, Cursor.of(List.of(filter)), STREAM_IDLE),
-                        oneByOne)
-                : oneByOne.get();
-    }
-
-    private <A> Cursor<PinInfo> open(PeerId peer, RpcMethod<A, PinInfo> method, Cursor<A> arguments) {
-        boolean sorted = Streams.isSorted(host.get(), peer);
-        Cursor<PinInfo> rows = rpc.get().stream(peer, method, arguments, sorted ? STREAM_IDLE : FOREIGN_IDLE);
-        return sorted ? rows : Streams.sorted(peer, rows, Streams.MAX_COLLECTED);
+    private Cursor<PinInfo> sorted(PeerId peer, Function<RemoteStatuses, Cursor<PinInfo>> stream) {
+        RemoteStatuses remote = new RemoteStatuses(rpc.get(), host.get(), peer);
+        return remote.sorted(stream.apply(remote));
     }
 
     /** The peers to ask; a follower asks only itself. */
@@ -237,7 +218,7 @@ final class StatusService implements PinStatuses {
         BiFunction<PeerId, Cid, CompletionStage<@Nullable PinInfo>> call = (peer, argument) -> peer.equals(self)
                 ? tracker.call(local)
                 : rpc.call(client -> client.call(peer, remote, argument, CALL_TIMEOUT));
-        Map<PeerId, PeerPinStatus> answers = java.util.Collections.synchronizedMap(new TreeMap<>());
+        Map<PeerId, PeerPinStatus> answers = Collections.synchronizedMap(new TreeMap<>());
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (PeerId peer : peers) {
             CompletionStage<Void> one = call.apply(peer, cid).handle((info, failure) -> {
@@ -258,8 +239,7 @@ final class StatusService implements PinStatuses {
     }
 
     private @Nullable PeerPinStatus failed(PeerId peer, ClusterException failure) {
-        boolean refused = failure instanceof RpcException rpc && rpc.kind() == RpcException.Kind.AUTHORIZATION;
-        return refused
+        return RpcFailures.isUnauthorized(failure)
                 ? null
                 : known.status(
                         peer,

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinInfo;
@@ -32,14 +31,6 @@ final class Streams {
     static final int MAX_COLLECTED = 20_000;
 
     private Streams() {}
-
-    /** Whether a peer gives its rows by CID, as ours do; the reference gives them in no order. */
-    static boolean isSorted(Host host, PeerId peer) {
-        return host.peerstore()
-                .info(peer)
-                .map(info -> info.agentVersion().startsWith("pinion/"))
-                .orElse(false);
-    }
 
     /**
      * Sorts all rows: a part at a time, and the parts in temporary files when there are several.

@@ -17,17 +17,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.PeerInfo;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.Cancellable;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
@@ -46,7 +43,6 @@ final class Swarms {
     private static final Duration FALLBACK = Duration.ofSeconds(15);
     private static final int MAX_QUEUED = 64;
 
-    private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<IpfsSwarm> swarm;
     private final Peers peers;
@@ -58,12 +54,11 @@ final class Swarms {
      * Nothing is planned yet.
      */
     Swarms(LocalPeer peer, Peers peers) {
-        executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         swarm = peer.part(IpfsSwarm.class);
         this.peers = peers;
         workers = peer.workers();
-        lane = executors.lane("cluster.swarms", MAX_QUEUED);
+        lane = peer.executors().lane("cluster.swarms", MAX_QUEUED);
     }
 
     /** The peer is ready. */
@@ -99,12 +94,12 @@ final class Swarms {
     }
 
     private void connectAll() {
-        List<IpfsId> nodes = new ArrayList<>();
+        List<Multiaddr> addresses = new ArrayList<>();
         try (Cursor<PeerInfo> members = peers.list()) {
             for (PeerInfo member = members.next(); member != null; member = members.next()) {
                 IpfsId node = member.ipfs();
                 if (member.error().isEmpty() && node != null && node.id() != null) {
-                    nodes.add(node);
+                    addresses.addAll(MemberNodes.dialable(node.id(), node.addresses()));
                 }
             }
         } catch (ClusterException e) {
@@ -113,14 +108,8 @@ final class Swarms {
         }
         IpfsSwarm swarm = this.swarm.now();
         if (swarm != null) {
-            swarm.connect(nodes.stream().flatMap(Swarms::addresses).toList());
+            swarm.connect(addresses);
         }
-    }
-
-    private static Stream<Multiaddr> addresses(IpfsId node) {
-        PeerId id = node.id();
-        return node.addresses().stream()
-                .map(address -> address.peerId().isPresent() || id == null ? address : address.withPeerId(id));
     }
 
     void close() {

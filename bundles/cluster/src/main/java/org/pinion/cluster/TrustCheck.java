@@ -25,7 +25,6 @@ import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
@@ -38,7 +37,6 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 
 /**
@@ -50,8 +48,6 @@ import org.pinion.spi.rpc.RpcMethods;
  * fields belong to the lane.
  */
 final class TrustCheck implements ProblemSource {
-    static final String CODE = "trust-missing";
-
     private static final Cid PROBED = Cid.v1(Cid.RAW, Multihash.identity(new byte[0]));
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int PROBES_PER_LOOK = 8;
@@ -91,7 +87,7 @@ final class TrustCheck implements ProblemSource {
         trust = peer.part(TrustPolicy.class);
         rpc = peer.part(RpcClient.class);
         boundary = new ClusterBoundary(peer);
-        problem = new LastingProblem(CODE, Duration.ZERO, executors);
+        problem = new LastingProblem(ProblemCodes.TRUST_MISSING, Duration.ZERO, executors);
     }
 
     /** Compares the trust settings with the live members, and starts the probes that are due. */
@@ -151,17 +147,11 @@ final class TrustCheck implements ProblemSource {
         rpc.call(peer, RpcMethods.TRACKER_STATUS, PROBED, TIMEOUT)
                 .whenComplete((status, failure) -> lane.executeAlways(() -> {
                     probe.running = false;
-                    probe.refused = failure != null && isRefusal(failure);
+                    probe.refused = failure != null && RpcFailures.isUnauthorized(failure);
                     int pings = failure == null ? PINGS_UNTIL_RECHECK : PINGS_UNTIL_RETRY;
                     probe.dueNanos = executors.nanoTime()
                             + pingInterval.multipliedBy(pings).toNanos();
                 }));
-    }
-
-    /** Whether a call failed because the other peer does not trust this one. */
-    static boolean isRefusal(Throwable failure) {
-        return ClusterException.of(failure) instanceof RpcException rpc
-                && rpc.kind() == RpcException.Kind.AUTHORIZATION;
     }
 
     private String text(List<PeerId> untrusted, List<PeerId> refusing) {

@@ -31,8 +31,6 @@ import org.pinion.spi.part.Part;
 
 /** Living members that get no new pins because a metric of theirs is missing. For one thread. */
 final class Unmeasured {
-    /** Code of that problem. */
-    static final String CODE = "metrics-missing";
     /** A peer that comes tells of itself before it has measured. */
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -40,15 +38,15 @@ final class Unmeasured {
     private final Part<Monitor> monitor;
     private final Part<Allocator> allocator;
     private final Part<ClusterConfig> config;
-    private final PinsetService pinset;
+    private final AllocationEligibility eligibility;
     private final Map<PeerId, Long> sinceNanos = new HashMap<>();
 
-    Unmeasured(LocalPeer peer, PinsetService pinset) {
+    Unmeasured(LocalPeer peer) {
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
         allocator = peer.part(Allocator.class);
         config = peer.part(ClusterConfig.class);
-        this.pinset = pinset;
+        eligibility = new AllocationEligibility(peer);
     }
 
     /** What is wrong with whom, in words. */
@@ -71,7 +69,7 @@ final class Unmeasured {
         if (monitor == null || allocator == null || config == null) {
             return missing;
         }
-        Predicate<PeerId> allowed = pinset.allowed(config.settings());
+        Predicate<PeerId> allowed = eligibility.filter(config.settings());
         List<PeerId> living = monitor.latest("ping").stream()
                 .map(Metric::peer)
                 .filter(allowed)

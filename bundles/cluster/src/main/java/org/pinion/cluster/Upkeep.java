@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -26,8 +25,6 @@ import org.pinion.spi.PinInfo;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.exec.Cancellable;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
@@ -47,7 +44,6 @@ final class Upkeep {
     /** A peer that pings may still be unable to write, so any peer unpins what expired this many intervals ago. */
     private static final int OVERDUE_INTERVALS = 3;
 
-    private final Executors executors;
     private final Part<ClusterConfig> config;
     private final WorkSharing sharing;
     private final Part<PinIndexes> indexes;
@@ -55,25 +51,23 @@ final class Upkeep {
     private final PinsetService pinset;
     private final Clocks clocks;
     private final Lane lane;
+    private final IntervalTimer recoverTimer;
+    private final IntervalTimer syncTimer;
     private volatile boolean stopped;
     private final AtomicBoolean asked = new AtomicBoolean();
     private boolean started;
-    private Cancellable nextRecover = () -> {};
-    private Cancellable nextSync = () -> {};
-    /** The intervals that were planned with: changed settings count at once. */
-    private Duration plannedRecover = Duration.ZERO;
-
-    private Duration plannedSync = Duration.ZERO;
+    
 
     Upkeep(LocalPeer peer, PinsetService pinset) {
-        executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         sharing = new WorkSharing(peer);
         indexes = peer.part(PinIndexes.class);
         tracker = peer.part(PinTracker.class);
         this.pinset = pinset;
         clocks = new Clocks(peer);
-        lane = executors.lane("cluster.upkeep", MAX_QUEUED);
+        lane = peer.executors().lane("cluster.upkeep", MAX_QUEUED);
+        recoverTimer = new IntervalTimer(peer, lane, ClusterSettings::pinRecoverInterval, FALLBACK);
+        syncTimer = new IntervalTimer(peer, lane, ClusterSettings::stateSyncInterval, FALLBACK);
     }
 
     /** The peer is ready: recovers at once, looks for expired pins after the first interval. */
@@ -81,7 +75,7 @@ final class Upkeep {
         lane.execute(() -> {
             started = true;
             recoverAgain();
-            planSync();
+            syncTimer.schedule(this::syncAgain);
         });
     }
 
@@ -92,28 +86,16 @@ final class Upkeep {
         }
         lane.execute(() -> {
             asked.set(false);
-            if (!started || this.config.now() == null) {
+            if (!started) {
                 return;
             }
-            if (!interval(ClusterSettings::pinRecoverInterval).equals(plannedRecover)) {
-                planRecover();
+            if (recoverTimer.isOutdated()) {
+                recoverTimer.schedule(this::recoverAgain);
             }
-            if (!interval(ClusterSettings::stateSyncInterval).equals(plannedSync)) {
-                planSync();
+            if (syncTimer.isOutdated()) {
+                syncTimer.schedule(this::syncAgain);
             }
         });
-    }
-
-    private void planRecover() {
-        plannedRecover = interval(ClusterSettings::pinRecoverInterval);
-        nextRecover.cancel();
-        nextRecover = lane.schedule(plannedRecover, this::recoverAgain);
-    }
-
-    private void planSync() {
-        plannedSync = interval(ClusterSettings::stateSyncInterval);
-        nextSync.cancel();
-        nextSync = lane.schedule(plannedSync, this::syncAgain);
     }
 
     /** Recovers once more, besides the regular times. */
@@ -127,18 +109,13 @@ final class Upkeep {
 
     private void recoverAgain() {
         recover();
-        planRecover();
+        recoverTimer.schedule(this::recoverAgain);
     }
 
     private void syncAgain() {
         syncState();
         pinset.shards().freeKept();
-        planSync();
-    }
-
-    private Duration interval(Function<ClusterSettings, Duration> setting) {
-        ClusterConfig config = this.config.now();
-        return config == null ? FALLBACK : setting.apply(config.settings());
+        syncTimer.schedule(this::syncAgain);
     }
 
     private void recover() {
@@ -171,7 +148,7 @@ final class Upkeep {
         try (Cursor<Pin> expired = indexes.expiredBefore(now)) {
             Predicate<Cid> mine = sharing.mine(Set.of());
             Instant overdue =
-                    now.minus(interval(ClusterSettings::stateSyncInterval).multipliedBy(OVERDUE_INTERVALS));
+                    now.minus(syncTimer.interval().multipliedBy(OVERDUE_INTERVALS));
             for (Pin pin = expired.next(); pin != null && !stopped; pin = expired.next()) {
                 // shards and cluster DAGs go with their meta pin
                 boolean whole = pin.type() == PinType.DATA || pin.type() == PinType.META;

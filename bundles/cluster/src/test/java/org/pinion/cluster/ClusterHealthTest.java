@@ -36,7 +36,7 @@ import org.pinion.spi.health.Problem;
 class ClusterHealthTest {
     private final Fakes fakes = new Fakes();
     private final List<Alert> alerts = new ArrayList<>();
-    private final ProblemWatch watch = new ProblemWatch(fakes.peer, new PinsetService(fakes.peer), () -> {});
+    private final ProblemWatch watch = new ProblemWatch(fakes.peer,  () -> {});
     private final ClusterHealth health = watch.chronicle();
 
     private void ping(PeerId peer, Duration validFor, Problem... problems) {

@@ -47,7 +47,7 @@ class CopiesTest {
     private static final PeerId DEAD = peer(4);
 
     private final Fakes fakes = new Fakes();
-    private final ProblemWatch watch = new ProblemWatch(fakes.peer, new PinsetService(fakes.peer), () -> {});
+    private final ProblemWatch watch = new ProblemWatch(fakes.peer,  () -> {});
     private final Copies copies = watch.copies();
     private final Map<PeerId, List<PinInfo>> rows =
             Map.of(SELF, fakes.tracker.rows, PINION, new ArrayList<>(), REFERENCE, new ArrayList<>());

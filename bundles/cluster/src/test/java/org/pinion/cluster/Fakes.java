@@ -71,6 +71,8 @@ final class Fakes {
     final FakeMonitor monitor = new FakeMonitor(executors);
     final FakeTracker tracker = new FakeTracker();
     final FakeRpc rpc = new FakeRpc();
+    final Commits writer = new Commits(peer, List::of);
+    private PlacementModule placement;
 
     Fakes() {
         settings(settings(false, true));
@@ -82,6 +84,18 @@ final class Fakes {
         services.put(PinTracker.class, tracker);
         services.put(RpcClient.class, rpc);
         services.put(Allocator.class, new ByWeight());
+    }
+
+    /** The placement of this peer, assembled at the first use. */
+    PlacementModule placement() {
+        if (placement == null) {
+            placement = new PlacementModule(peer, writer);
+        }
+        return placement;
+    }
+
+    PinsetService pinset() {
+        return new PinsetService(peer, writer, placement());
     }
 
     /** The cluster host. */

@@ -33,9 +33,8 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 /** A garbage collection tells what it removed, however much that is and however it ends. */
 class GarbageTest {
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = new PinsetService(fakes.peer);
     private final HealthService health = new HealthService(
-            fakes.peer, new Readiness(fakes.peer, () -> {}), new Repinner(fakes.peer, pinset), new Known(fakes.peer));
+            fakes.peer, new Readiness(fakes.peer, () -> {}), new AlertHistory(fakes.peer));
 
     @Test
     void manyBlocksAreCounted() {

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.spi.informer.Informer.Reading;
 import org.pinion.spi.informer.Informer;
 
 /** Informers of strangers may do what they like: they are named, and the peer goes on. */

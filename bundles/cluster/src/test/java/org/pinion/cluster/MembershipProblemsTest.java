@@ -36,8 +36,8 @@ import org.pinion.spi.rpc.RpcException;
 /** Peers of another cluster, missing trust and duplicated identities. */
 class MembershipProblemsTest {
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = new PinsetService(fakes.peer);
-    private final ProblemWatch watch = new ProblemWatch(fakes.peer, pinset, () -> {});
+    private final PinsetService pinset = fakes.pinset();
+    private final ProblemWatch watch = new ProblemWatch(fakes.peer, () -> {});
 
     @Test
     void peersOfAnotherClusterAreNamedAndGetNoAllocations() {

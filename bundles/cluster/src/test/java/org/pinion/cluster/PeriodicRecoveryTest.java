@@ -41,7 +41,7 @@ class PeriodicRecoveryTest {
                 });
         fakes.services.put(PinTracker.class, (PinTracker) tracker);
 
-        new Upkeep(fakes.peer, new PinsetService(fakes.peer)).start();
+        new Upkeep(fakes.peer, fakes.pinset()).start();
         fakes.executors.advance(Duration.ofMinutes(12));
 
         assertThat(calls).contains("recoverRetryable").doesNotContain("recoverAll");

@@ -45,7 +45,7 @@ class PinImportTest {
     private static final Wishes REPLACE = new Wishes(true, false, false);
 
     private final Fakes fakes = new Fakes();
-    private final PinImport imports = new PinImport(fakes.peer, new PinsetService(fakes.peer));
+    private final PinImport imports = new PinImport(fakes.peer, fakes.writer, fakes.placement());
     private final Instant old = Instant.ofEpochSecond(1_000_000);
     private final List<Pin> saved = new ArrayList<>();
     private int open;

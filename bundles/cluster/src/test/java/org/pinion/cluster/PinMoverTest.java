@@ -47,7 +47,9 @@ class PinMoverTest {
     private static final PeerId C = peer(4);
 
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = new PinsetService(fakes.peer);
+    private final PinsetService pinset = fakes.pinset();
+    private final PlacementModule placement = fakes.placement();
+    private final Repinner repinner = new Repinner(fakes.peer, placement.allocator(), placement.mover());
     private Runnable catchUp = () -> {};
 
     @BeforeEach
@@ -79,7 +81,7 @@ class PinMoverTest {
     @Test
     void theSourceGoesOnlyWhenTheTargetReportsPinned() {
         reports(A, TrackerStatus.PINNED);
-        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
         fakes.executors.advance(Duration.ofMinutes(5));
         assertThat(allocations()).containsExactly(C, A);
 
@@ -90,11 +92,11 @@ class PinMoverTest {
 
     @Test
     void aMoveIsFinishedAfterARestart() {
-        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
-        pinset.mover().pending().close();
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        placement.mover().pending().close();
         reports(C, TrackerStatus.PINNED);
 
-        new PinsetService(fakes.peer).mover().pending().resume();
+        new PlacementModule(fakes.peer, fakes.writer).mover().pending().resume();
         fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
 
         assertThat(allocations()).containsExactly(C);
@@ -102,7 +104,7 @@ class PinMoverTest {
 
     @Test
     void aMoveThatAnotherPeerReorderedStillEndsWithoutSurplus() {
-        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
         stored(1, 1, B, C);
         reports(B, TrackerStatus.PINNED);
         fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
@@ -111,7 +113,7 @@ class PinMoverTest {
 
     @Test
     void aTargetThatDiedAndWasReplacedIsDropped() {
-        Fakes.now(pinset.repin(stored(1, 1, A).cid(), A));
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
         fakes.monitor.log(new Metric("ping", C, "", 1, true, 0, false, 0));
         stored(1, 1, C, B);
         reports(B, TrackerStatus.PINNED);
@@ -122,7 +124,7 @@ class PinMoverTest {
     @Test
     void aMoveWhoseWriteFailedButWasAppliedIsFinished() {
         fakes.consensus.failure = new ClusterException(ErrorCode.TIMEOUT, "the leader is silent");
-        assertThat(pinset.repin(stored(1, 1, A).cid(), A).toCompletableFuture()).isCompletedExceptionally();
+        assertThat(repinner.repin(stored(1, 1, A).cid(), A).toCompletableFuture()).isCompletedExceptionally();
         fakes.consensus.failure = null;
         stored(1, 1, C, A);
         reports(C, TrackerStatus.PINNED);
@@ -168,9 +170,9 @@ class PinMoverTest {
             }
             return Fakes.info(A, 1, TrackerStatus.PINNED);
         });
-        assertThat(Fakes.now(pinset.mover().survey().isReplicated(stored(1, 2, A, B))))
+        assertThat(Fakes.now(placement.mover().survey().isReplicated(stored(1, 2, A, B))))
                 .isTrue();
-        assertThat(Fakes.now(pinset.mover().survey().isReplicated(stored(2, 2, A, B))))
+        assertThat(Fakes.now(placement.mover().survey().isReplicated(stored(2, 2, A, B))))
                 .isFalse();
     }
 
@@ -184,7 +186,7 @@ class PinMoverTest {
     void aPinRemovedBeforeTheWriteStaysRemoved() {
         Pin old = stored(1, 1, A);
         fakes.state.pins.clear();
-        assertThat(Fakes.now(pinset.mover().move(old, List.of(C), MovePlan.UNLESS_FAILED)))
+        assertThat(Fakes.now(placement.mover().move(old, List.of(C), MovePlan.UNLESS_FAILED)))
                 .isEmpty();
         assertThat(fakes.state.pins).isEmpty();
     }
@@ -219,7 +221,7 @@ class PinMoverTest {
     void repinningUsesThePinAsItIsNow() {
         Pin old = stored(1, 1, A);
         stored(2, 2, A, B);
-        assertThat(Fakes.now(pinset.repin(old.cid(), A))).isTrue();
+        assertThat(Fakes.now(repinner.repin(old.cid(), A))).isTrue();
         assertThat(allocations()).containsExactly(B, C, A);
     }
 
@@ -234,7 +236,7 @@ class PinMoverTest {
     }
 
     private boolean writeOvertakenBy(Pin old, Consumer<ConditionalWrites> earlier) {
-        ConditionalWrites writes = pinset.mover().writes();
+        ConditionalWrites writes = placement.mover().writes();
         return Fakes.now(writes.replace(old, old.withAllocations(List.of(C, A)), next -> {
             earlier.accept(writes);
             writes.pinned(next);
@@ -287,7 +289,7 @@ class PinMoverTest {
         reports(A, TrackerStatus.PINNED);
         catchUp = () -> {
             catchUp = () -> {};
-            pinset.draining().pinned(stored(1, 1, A));
+            placement.allocator().draining().pinned(stored(1, 1, A));
         };
         try (Drain drain = drainOfA(List.of())) {
             assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isFalse();
@@ -316,7 +318,7 @@ class PinMoverTest {
 
     private Drain drainOfA(List<Cid> retained) {
         DrainPass.Context context =
-                new DrainPass.Context(A, List.of(B, C), fakes.state, pinset, fakes.executors.clock());
+                new DrainPass.Context(A, List.of(B, C), fakes.state, placement.allocator(), placement.mover(), fakes.executors.clock());
         return new Drain(context, () -> Cursor.of(retained), catchUp, fakes.executors::nanoTime);
     }
 

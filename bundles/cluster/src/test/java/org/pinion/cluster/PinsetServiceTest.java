@@ -41,7 +41,7 @@ import org.pinion.spi.monitor.Monitor;
 
 class PinsetServiceTest {
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = new PinsetService(fakes.peer);
+    private final PinsetService pinset = fakes.pinset();
     private final Instant now = fakes.executors.clock().instant();
 
     @BeforeEach
@@ -112,23 +112,6 @@ class PinsetServiceTest {
         Pin again = Fakes.now(pinset.pin(pin(1, 1, 1)));
         assertThat(again.allocations()).containsExactly(peer(3));
         assertThat(again.timestamp()).isEqualTo(now.plusSeconds(5));
-    }
-
-    @Test
-    void repinAddsAnotherPeerAheadOfTheOneThatIsGone() {
-        Fakes.now(pinset.pin(pin(1, 1, 1)));
-        Fakes.now(pinset.repin(cid(1), peer(3)));
-        assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(2), peer(3));
-    }
-
-    @Test
-    void repinOfAnUpdatedPinIsAllocatedAlthoughItsSourceIsGone() {
-        Fakes.now(pinset.pin(pin(1, 1, 1)));
-        Fakes.now(
-                pinset.pin(Pin.of(cid(2), PinOptions.builder().pinUpdate(cid(1)).build())));
-        Fakes.now(pinset.unpin(cid(1)));
-        Fakes.now(pinset.repin(cid(2), peer(3)));
-        assertThat(fakes.state.pins.get(cid(2)).allocations()).containsExactly(peer(2), peer(3));
     }
 
     @Test

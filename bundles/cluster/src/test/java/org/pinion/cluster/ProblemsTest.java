@@ -15,7 +15,6 @@ package org.pinion.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.cluster.Fakes.SELF;
-import static org.pinion.cluster.Fakes.cid;
 import static org.pinion.cluster.Fakes.peer;
 
 import java.time.Duration;
@@ -34,8 +33,6 @@ import org.pinion.spi.Alert;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.monitor.PeerClocks;
 
@@ -47,7 +44,7 @@ class ProblemsTest {
     private final List<Alert> alerts = new ArrayList<>();
     private final List<Problem> wrong = new ArrayList<>();
     private int pings;
-    private final ProblemWatch watch = new ProblemWatch(fakes.peer, new PinsetService(fakes.peer), () -> pings++);
+    private final ProblemWatch watch = new ProblemWatch(fakes.peer,  () -> pings++);
 
     @Test
     void problemIsToldOnceOnceAMinuteAndWhenItIsOver() {
@@ -165,30 +162,6 @@ class ProblemsTest {
                 .isEqualTo(fakes.executors.clock().instant().minusSeconds(3600));
         apart.clear();
         assertThat(clocks.problems()).isEmpty();
-    }
-
-    @Test
-    void pinsDoNotExpireBecauseOnePeersClockIsAhead() {
-        Instant end = fakes.executors.clock().instant().plusSeconds(60);
-        fakes.state.pins.put(
-                cid(1),
-                Pin.of(
-                        cid(1),
-                        PinOptions.builder().replication(-1, -1).expireAt(end).build()));
-        fakes.monitor.give("ping", peer(2), 0);
-        fakes.monitor.give("ping", peer(3), 0);
-        Map<PeerId, Duration> apart = Map.of(peer(2), Duration.ofHours(-1), peer(3), Duration.ofHours(-1));
-        fakes.services.put(PeerClocks.class, () -> apart);
-        Upkeep upkeep = new Upkeep(fakes.peer, new PinsetService(fakes.peer));
-        fakes.executors.advance(Duration.ofMinutes(30));
-        upkeep.syncState();
-        assertThat(fakes.consensus.unpinned).isEmpty();
-        fakes.executors.advance(Duration.ofMinutes(29));
-        fakes.executors.advance(Duration.ofMinutes(3));
-        fakes.monitor.give("ping", peer(2), 0);
-        fakes.monitor.give("ping", peer(3), 0);
-        upkeep.syncState();
-        assertThat(fakes.consensus.unpinned).containsExactly(cid(1));
     }
 
     @Test

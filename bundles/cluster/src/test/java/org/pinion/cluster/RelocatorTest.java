@@ -37,8 +37,8 @@ import org.pinion.spi.pintracker.PinErrors;
 /** A pin that does not fit on a full peer arrives elsewhere. */
 class RelocatorTest {
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = new PinsetService(fakes.peer);
-    private final Relocator relocator = new Relocator(fakes.peer, pinset);
+    private final PinsetService pinset = fakes.pinset();
+    private final Relocator relocator = new Relocator(fakes.peer, fakes.placement().allocator(), fakes.placement().mover().writes());
     private IpfsPinStatus held = IpfsPinStatus.UNPINNED;
 
     @BeforeEach

@@ -44,7 +44,7 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 /** Sharded content goes as a whole, and takes nothing with it that others need. */
 class ShardsTest {
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = new PinsetService(fakes.peer);
+    private final PinsetService pinset = fakes.pinset();
     private final Map<Cid, byte[]> blocks = new HashMap<>();
     private int reading;
     private int mostReading;

@@ -45,7 +45,7 @@ import org.pinion.spi.rpc.StatusRows;
 class StatusServiceTest {
     private final Fakes fakes = new Fakes();
     private final Known known = new Known(fakes.peer);
-    private final StatusService statuses = new StatusService(fakes.peer, new PinsetService(fakes.peer), known);
+    private final StatusService statuses = new StatusService(fakes.peer, new Shards(fakes.peer));
     private final FakeHost host = new FakeHost();
 
     @BeforeEach

@@ -15,44 +15,18 @@ package org.pinion.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
 
 class VectorsTest {
     @Test
-    void distancesAreThoseOfTheReference() throws IOException {
-        JsonNode vector = vectors("distance").get(0);
-        String name = vector.path("name").asText();
-        Cid cid = Cid.parse(name.substring(name.lastIndexOf(' ') + 1));
-        PeerId closest = PeerId.parse(vector.path("decoded").path("closest").asText());
-        List<PeerId> all = new ArrayList<>();
-        vector.path("decoded").path("distances").properties().forEach(entry -> {
-            PeerId peer = PeerId.parse(entry.getKey());
-            all.add(peer);
-            assertThat(HexFormat.of().formatHex(Distance.between(peer, cid)))
-                    .isEqualTo(entry.getValue().asText());
-        });
-        assertThat(all).hasSize(3);
-        for (PeerId peer : all) {
-            assertThat(Distance.isClosest(cid, peer, all)).isEqualTo(peer.equals(closest));
-        }
-    }
-
-    @Test
     void pingValueIsThatOfTheReference() throws IOException {
-        String json = vectors("ping-value").get(0).path("decoded").asText();
+        String json = ReferenceVectors.of("ping-value").get(0).path("decoded").asText();
         PingValue value = PingValue.parse(json);
         assertThat(value.peername()).isEqualTo("host-a");
         assertThat(value.ipfsAddresses()).hasSize(1);
@@ -87,14 +61,4 @@ class VectorsTest {
         assertThat(PingValue.UNKNOWN.toJson()).isEqualTo("{}");
     }
 
-    private static JsonNode vectors(String group) throws IOException {
-        try (InputStream in = VectorsTest.class.getResourceAsStream("cluster-vectors.json")) {
-            for (JsonNode node : new ObjectMapper().readTree(in).path("groups")) {
-                if (node.path("group").asText().equals(group)) {
-                    return node.path("vectors");
-                }
-            }
-        }
-        throw new IOException("no group " + group);
-    }
 }

@@ -19,15 +19,11 @@ import static org.pinion.cluster.Fakes.cid;
 import static org.pinion.cluster.Fakes.peer;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
-import org.pinion.spi.state.PinIndexes;
 
 class WorkSharingTest {
     private static final List<Cid> CIDS =
@@ -35,7 +31,7 @@ class WorkSharingTest {
 
     private final Fakes fakes = new Fakes();
     private final WorkSharing sharing = new WorkSharing(fakes.peer);
-    private final Upkeep upkeep = new Upkeep(fakes.peer, new PinsetService(fakes.peer));
+    
 
     @Test
     void liveWritersDivideTheWorkWithoutGapsOrOverlap() {
@@ -86,33 +82,4 @@ class WorkSharingTest {
         assertThat(CIDS).noneMatch(sharing.mine(Set.of()));
     }
 
-    @Test
-    void expiredPinsThatTheResponsiblePeerLeavesAreUnpinnedLater() {
-        Pings.give(fakes, peer(2), Pings.WRITER);
-        CIDS.forEach(cid -> fakes.state.pins.put(cid, expiring(cid, Duration.ofSeconds(1))));
-        fakes.executors.advance(Duration.ofMinutes(5));
-        upkeep.syncState();
-        assertThat(fakes.state.pins).isNotEmpty().hasSizeLessThan(CIDS.size());
-        fakes.executors.advance(Duration.ofMinutes(15));
-        upkeep.syncState();
-        assertThat(fakes.state.pins).isEmpty();
-    }
-
-    @Test
-    void aPinThatIsExtendedWhileExpiredPinsAreListedStays() {
-        fakes.state.pins.put(cid(1), expiring(cid(1), Duration.ofSeconds(1)));
-        fakes.executors.advance(Duration.ofMinutes(1));
-        Fakes.State listed = new Fakes.State();
-        listed.pins.putAll(fakes.state.pins);
-        fakes.services.put(PinIndexes.class, listed);
-        fakes.state.pins.put(cid(1), expiring(cid(1), Duration.ofDays(1)));
-        upkeep.syncState();
-        assertThat(fakes.state.pins).containsOnlyKeys(cid(1));
-    }
-
-    private Pin expiring(Cid cid, Duration in) {
-        Instant end = fakes.executors.clock().instant().plus(in);
-        return Pin.of(
-                cid, PinOptions.builder().replication(-1, -1).expireAt(end).build());
-    }
 }
