@@ -11,7 +11,15 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The cluster service: the cluster host, pin and unpin flows, allocation, re-pinning, fan-out to peers, readiness. */
+/**
+ * The cluster service. {@link org.pinion.cluster.ClusterService} only composes the packages below this one, each of
+ * which owns one job.
+ *
+ * <p>A package uses only those that come before it in this list: {@code common}, {@code host}, {@code heartbeat},
+ * {@code placement}, {@code pinning}, {@code status}, {@code membership}, {@code health}, {@code backup}. A package
+ * with several services or background tasks assembles them in its {@code *Module} class. All classes log as
+ * {@code org.pinion.cluster}.
+ */
 @NullMarked
 package org.pinion.cluster;
 

@@ -1,0 +1,205 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.backup;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.config.BackupSettings;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinFile;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.PinText;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the pin set now and then into numbered files, the newest of which is number 0. Each is read again before it counts, and
+ * takes no number when nothing has changed, so that the old ones stay.
+ */
+final class PinsetBackups implements ProblemSource {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    private static final Duration STARTUP_DELAY = Duration.ofMinutes(1);
+
+    private final Executors executors;
+    private final Part<ClusterConfig> config;
+    private final Part<PeerFolder> folder;
+    private final Part<PinState> state;
+    private final Part<PinText> text;
+    private final LastingProblem problem;
+    private final Lane lane;
+    private BackupSettings planned = BackupSettings.NONE;
+    private Cancellable next = () -> {};
+    private volatile @Nullable String failure;
+
+    PinsetBackups(LocalPeer peer) {
+        executors = peer.executors();
+        config = peer.part(ClusterConfig.class);
+        folder = peer.part(PeerFolder.class);
+        state = peer.part(PinState.class);
+        text = peer.part(PinText.class);
+        problem = new LastingProblem(ProblemCodes.BACKUP_FAILED, Duration.ZERO, executors);
+        lane = executors.lane("cluster.backups", 16);
+        config.listen(this::settingsChanged);
+        settingsChanged();
+    }
+
+    private void settingsChanged() {
+        lane.executeAlways(() -> {
+            ClusterConfig now = config.now();
+            if (now != null && !now.backups().equals(planned)) {
+                planned = now.backups();
+                scheduleNext();
+            }
+        });
+    }
+
+    /** The next copy is due one interval after the last one, whenever that was, but not in the rush of a start. */
+    private void scheduleNext() {
+        next.cancel();
+        Duration interval = planned.interval();
+        if (interval.isZero()) {
+            failure = null;
+            return;
+        }
+        Duration wait = interval.compareTo(STARTUP_DELAY) < 0 ? interval : STARTUP_DELAY;
+        Duration left = interval.minus(age());
+        next = lane.schedule(
+                left.compareTo(wait) > 0 && left.compareTo(interval) <= 0 ? left : wait, this::runScheduled);
+    }
+
+    private Duration age() {
+        try {
+            Path newest = file(0);
+            Instant now = executors.clock().instant();
+            return Files.exists(newest)
+                    ? Duration.between(Files.getLastModifiedTime(newest).toInstant(), now)
+                    : planned.interval();
+        } catch (IOException | ClusterException unknown) {
+            return planned.interval();
+        }
+    }
+
+    private void runScheduled() {
+        try {
+            backUp();
+            failure = null;
+        } catch (IOException | RuntimeException e) {
+            String reason = e instanceof IOException
+                    ? e.toString()
+                    : ClusterException.of(e).getMessage();
+            failure = "no copy of the pin set could be made in " + planned.folder() + ": " + reason
+                    + "; the older ones are still there";
+            LOG.warn("{}", failure);
+        }
+        next = lane.schedule(planned.interval(), this::runScheduled);
+    }
+
+    private Path file(int number) {
+        return folder.get().root().resolve(planned.folder()).resolve("pins." + number + ".jsonl.gz");
+    }
+
+    /** Makes one copy, unless there are no pins. */
+    void backUp() throws IOException {
+        Path newest = file(0);
+        Path part = newest.resolveSibling("pins.part");
+        DurableFiles.createDirectories(newest.resolveSibling(".").normalize());
+        try {
+            long count = write(part);
+            if (count == 0) {
+                return;
+            }
+            verify(part, count);
+            if (Files.exists(newest) && Files.mismatch(newest, part) < 0) {
+                Files.setLastModifiedTime(
+                        newest, FileTime.from(executors.clock().instant()));
+                return;
+            }
+            DurableFiles.sync(part);
+            for (int i = planned.keep() - 1; i > 0; i--) {
+                if (Files.exists(file(i - 1))) {
+                    Files.move(file(i - 1), file(i), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+            DurableFiles.rename(part, newest);
+            removeBeyond(planned.keep());
+            LOG.info("saved {} pins to {}", count, newest);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** Those of a time when more were kept. */
+    private void removeBeyond(int keep) throws IOException {
+        for (int i = keep; Files.deleteIfExists(file(i)); i++) {
+            LOG.debug("removed backup {}", i);
+        }
+    }
+
+    private long write(Path target) throws IOException {
+        PinText form = text.get();
+        long count = 0;
+        try (Cursor<Pin> pins = state.get().list(null);
+                OutputStream out = new GZIPOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
+            for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
+                out.write(form.line(pin).getBytes(StandardCharsets.UTF_8));
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private void verify(Path written, long count) throws IOException {
+        try (InputStream in = Files.newInputStream(written);
+                PinFile read = text.get().read(in, false)) {
+            if (read.size() != count) {
+                throw new IOException(written + " has " + read.size() + " pins, " + count + " were written");
+            }
+        }
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return problem.look(failure);
+    }
+
+    void close() {
+        lane.close();
+    }
+}

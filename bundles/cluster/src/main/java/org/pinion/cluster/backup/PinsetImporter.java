@@ -1,0 +1,285 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.BlockingWaits;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.cluster.PinsetImport.Progress;
+import org.pinion.spi.cluster.PinsetImport.Wishes;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.PinFile;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.PinText;
+
+/** Imports saved pins: those that differ from the present pin set are written, many at a time. */
+final class PinsetImporter implements PinsetImport {
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+    private static final int AT_ONCE = 2048;
+    /** Each move asks the holders for their status. */
+    private static final int MOVES_AT_ONCE = 64;
+    /** A replacing import remembers 8 bytes of each pin. */
+    private static final int MAX_REPLACED = 8_000_000;
+
+    private final Executors executors;
+    private final PinRestorer saved;
+    private final Part<PinState> state;
+    private final Part<PinText> text;
+    private final Part<PinCodec> codec;
+
+    PinsetImporter(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
+        saved = new PinRestorer(peer, writer, placement);
+        executors = peer.executors();
+        state = peer.part(PinState.class);
+        text = peer.part(PinText.class);
+        codec = peer.part(PinCodec.class);
+    }
+
+    @Override
+    public Cursor<Progress> start(InputStream pins, Wishes wishes) {
+        return new Run(pins, wishes);
+    }
+
+    /** One import. For one thread. */
+    private final class Run implements Cursor<Progress> {
+        private final InputStream source;
+        private final Wishes wishes;
+        private final Deque<CompletionStage<Pin>> inFlight = new ArrayDeque<>();
+        private @Nullable PinFile file;
+        private @Nullable Cursor<Pin> pins;
+        private Fingerprints kept = Fingerprints.NONE;
+        private boolean removing;
+        private boolean done;
+        private long added;
+        private long changed;
+        private long unchanged;
+        private long removed;
+        private long expired;
+
+        Run(InputStream source, Wishes wishes) {
+            this.source = source;
+            this.wishes = wishes;
+        }
+
+        @Override
+        public @Nullable Progress next() {
+            if (done) {
+                return null;
+            }
+            Cursor<Pin> all = pins;
+            if (all == null) {
+                all = open();
+            }
+            long end = executors.nanoTime() + REPORT_INTERVAL.toNanos();
+            try {
+                for (Pin pin = all.next(); pin != null; pin = all.next()) {
+                    process(pin);
+                    if (executors.nanoTime() - end > 0) {
+                        return progress();
+                    }
+                }
+                finish();
+                if (wishes.replace() && !removing) {
+                    // only now: nothing is removed when the new pins could not be written
+                    removing = true;
+                    all.close();
+                    pins = state.get().list(null);
+                    return progress();
+                }
+            } catch (ClusterException e) {
+                throw stopped(e);
+            }
+            done = true;
+            return progress();
+        }
+
+        private Cursor<Pin> open() {
+            saved.checkWritable();
+            PinFile read = read();
+            file = read;
+            if (read.size() == 0) {
+                throw bad("there is no pin in it"
+                        + (read.leftOut() > 0 ? ": " + read.reasons().get(0) : "") + "; nothing was changed");
+            }
+            if (wishes.replace()) {
+                if (read.size() > MAX_REPLACED) {
+                    throw bad("it has " + read.size() + " pins, and an import that replaces the pin set takes "
+                            + MAX_REPLACED + "; stop the peer and use: ipfs-cluster-service state import");
+                }
+                kept = new Fingerprints((int) read.size());
+                try (Cursor<Pin> all = read.pins()) {
+                    for (Pin pin = all.next(); pin != null; pin = all.next()) {
+                        if (!isExpired(pin)) {
+                            kept.add(pin.cid());
+                        }
+                    }
+                }
+                kept.sort();
+            }
+            Cursor<Pin> all = read.pins();
+            pins = all;
+            return all;
+        }
+
+        private PinFile read() {
+            try {
+                return text.get().read(source, wishes.partial());
+            } catch (IOException e) {
+                throw new ClusterException(ErrorCode.INTERNAL, "the pins cannot be read: " + e.getMessage(), e);
+            }
+        }
+
+        private static ClusterException bad(String text) {
+            return new ClusterException(ErrorCode.BAD_REQUEST, text);
+        }
+
+        private ClusterException stopped(ClusterException cause) {
+            String text = "the import stopped after " + (added + changed + removed) + " changes: " + cause.getMessage()
+                    + "; the same import again goes on from there";
+            return new ClusterException(cause.code(), text, cause);
+        }
+
+        private boolean isExpired(Pin pin) {
+            return pin.isExpired(executors.clock().instant());
+        }
+
+        private void process(Pin pin) {
+            if (removing) {
+                if (!kept.has(pin.cid())) {
+                    removed++;
+                    write(() -> saved.remove(pin), AT_ONCE);
+                }
+                return;
+            }
+            if (isExpired(pin)) {
+                expired++;
+                return;
+            }
+            Pin stored = state.get().get(pin.cid()).orElse(null);
+            Pin wanted = saved.adapt(pin, stored, wishes.replace());
+            if (stored == null) {
+                added++;
+            } else if (isSame(wanted, stored)) {
+                unchanged++;
+                return;
+            } else {
+                changed++;
+            }
+            boolean moves = stored != null && !stored.allocations().equals(wanted.allocations());
+            write(() -> saved.put(wanted, stored), moves ? MOVES_AT_ONCE : AT_ONCE);
+        }
+
+        private boolean isSame(Pin a, Pin b) {
+            PinCodec form = codec.get();
+            return Arrays.equals(form.encode(a), form.encode(b));
+        }
+
+        private void write(Supplier<CompletionStage<Pin>> change, int atOnce) {
+            if (wishes.dryRun()) {
+                return;
+            }
+            inFlight.add(change.get());
+            while (inFlight.size() >= atOnce) {
+                BlockingWaits.awaitWrite(inFlight.remove());
+            }
+        }
+
+        private void finish() {
+            while (!inFlight.isEmpty()) {
+                BlockingWaits.awaitWrite(inFlight.remove());
+            }
+        }
+
+        private Progress progress() {
+            PinFile read = file;
+            return new Progress(
+                    added,
+                    changed,
+                    unchanged,
+                    removed,
+                    expired,
+                    read == null ? 0 : read.leftOut(),
+                    read == null ? List.of() : read.reasons(),
+                    done);
+        }
+
+        @Override
+        public void close() {
+            done = true;
+            Cursor<Pin> open = pins;
+            if (open != null) {
+                open.close();
+            }
+            PinFile read = file;
+            if (read != null) {
+                read.close();
+            }
+        }
+    }
+
+    /**
+     * Which CIDs there are, by 8 bytes of each. Of a million pins that are to go, one that looks like one of a million others
+     * stays, once in 18 million times.
+     */
+    static final class Fingerprints {
+        static final Fingerprints NONE = new Fingerprints(0);
+
+        private final long[] prints;
+        private int size;
+
+        Fingerprints(int most) {
+            prints = new long[most];
+        }
+
+        void add(Cid cid) {
+            prints[size++] = of(cid);
+        }
+
+        void sort() {
+            Arrays.sort(prints, 0, size);
+        }
+
+        boolean has(Cid cid) {
+            return Arrays.binarySearch(prints, 0, size, of(cid)) >= 0;
+        }
+
+        private static long of(Cid cid) {
+            long print = 0;
+            for (byte next : cid.bytes()) {
+                print = (print ^ next & 0xff) * 0x100000001b3L;
+                print ^= print >>> 29;
+            }
+            return print;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.common;
+
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.Routing;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/**
+ * What every class here starts from. Each asks it for the parts that it uses, and keeps them in fields.
+ *
+ * @param id this peer
+ * @param executors threads and time
+ * @param workers for what waits for other peers or for parts
+ * @param parts the other components of this peer
+ * @param informers all of them
+ * @param problems what is wrong with this peer
+ */
+public record LocalPeer(
+        PeerId id, Executors executors, Workers workers, Parts parts, Informers informers, ProblemSources problems) {
+    private static final String CLUSTER = "(pinion.host=cluster)"; // the IPFS node may have another host
+
+    public <T> Part<T> part(Class<T> type) {
+        return parts.of(type);
+    }
+
+    public Part<Host> host() {
+        return parts.of(Host.class, CLUSTER);
+    }
+
+    public Part<Routing> routing() {
+        return parts.of(Routing.class, CLUSTER);
+    }
+}

@@ -1,0 +1,87 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.common;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Part;
+
+/**
+ * Begins what gives a stage without blocking who asks for it: at once while the parts that it needs are there, else on a
+ * worker, which may wait for them.
+ */
+public final class NonBlockingCalls {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final int TRIES = 50;
+
+    private final Workers workers;
+    private final List<Part<?>> parts;
+
+    public NonBlockingCalls(LocalPeer peer, Part<?>... parts) {
+        workers = peer.workers();
+        this.parts = List.of(parts);
+    }
+
+    /** What the flow throws is the stage's failure. */
+    public <T> CompletionStage<T> call(Supplier<? extends CompletionStage<T>> flow) {
+        for (Part<?> part : parts) {
+            if (part.now() == null) {
+                return workers.call("too many calls wait for " + part.name(), () -> invoke(flow))
+                        .thenCompose(stage -> stage);
+            }
+        }
+        return invoke(flow);
+    }
+
+    /**
+     * As {@link #call}, and begins again while the flow fails for what is over soon, for as long as a part that is away is
+     * waited for. Holds no thread meanwhile.
+     */
+    public <T> CompletionStage<T> callWithRetry(
+            Predicate<ClusterException> isOverSoon, Supplier<? extends CompletionStage<T>> flow) {
+        return call(flow).exceptionallyCompose(failure -> retry(TRIES, isOverSoon, flow, failure));
+    }
+
+    private <T> CompletionStage<T> retry(
+            int tries,
+            Predicate<ClusterException> isOverSoon,
+            Supplier<? extends CompletionStage<T>> flow,
+            Throwable failure) {
+        ClusterException reason = ClusterException.of(failure);
+        if (tries == 0 || !isOverSoon.test(reason)) {
+            return CompletableFuture.failedFuture(reason);
+        }
+        return new CompletableFuture<@Nullable Void>()
+                .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(none -> workers.call("too many calls wait", () -> invoke(flow)))
+                .thenCompose(stage -> stage)
+                .exceptionallyCompose(next -> retry(tries - 1, isOverSoon, flow, next));
+    }
+
+    private static <T> CompletionStage<T> invoke(Supplier<? extends CompletionStage<T>> flow) {
+        try {
+            return flow.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(ClusterException.of(e));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.health;
+
+import java.util.Dictionary;
+import java.util.Hashtable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.heartbeat.HeartbeatModule;
+import org.pinion.cluster.heartbeat.IpfsIdCache;
+import org.pinion.spi.cluster.Health;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.ReachSource;
+import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.observations.FigureSource;
+
+/** Assembles this package: the {@link Health} and {@link ClusterHealth} services, readiness, and the checks for problems. */
+public final class HealthModule {
+    private static final String READY = "pinion.ready";
+
+    private final LocalPeer peer;
+    private final IpfsIdCache node;
+    private final ProblemWatch problems;
+    private final PeerReadiness readiness;
+    private final AlertHistory alerts;
+    private final ServiceRegistration<Health> health;
+
+    /**
+     * Registers {@link Health}, which reports that the peer is not ready, and stays registered until {@link #close}.
+     *
+     * @param whenReady called once when the peer becomes ready, before the service property says so
+     */
+    public HealthModule(BundleContext context, LocalPeer peer, HeartbeatModule heartbeat, Runnable whenReady) {
+        this.peer = peer;
+        node = heartbeat.node();
+        problems = new ProblemWatch(peer, heartbeat::pingNow);
+        readiness = new PeerReadiness(peer, () -> becameReady(whenReady));
+        alerts = new AlertHistory(peer);
+        health = context.registerService(Health.class, new HealthService(peer, readiness, alerts), properties(false));
+    }
+
+    public void register(Registrations services) {
+        services.add(AlertListener.class, alerts);
+        services.add(ProblemSource.class, new IpfsNodeCheck(peer, node));
+        services.add(ReachSource.class, new ReachabilityCheck(peer), ProblemSource.class);
+        services.add(ClusterHealth.class, problems.history());
+        services.add(AlertListener.class, problems.unreachable());
+        services.add(ProblemSource.class, problems.replicaCounts(), FigureSource.class, PinsetListener.class);
+    }
+
+    public void start() {
+        problems.start();
+    }
+
+    public void partsChanged() {
+        readiness.partsChanged();
+    }
+
+    /** Whether the peer has ever been ready. */
+    public boolean wasReady() {
+        return readiness.wasReady();
+    }
+
+    private void becameReady(Runnable whenReady) {
+        whenReady.run();
+        health.setProperties(properties(true));
+    }
+
+    private static Dictionary<String, Object> properties(boolean ready) {
+        Dictionary<String, Object> properties = new Hashtable<>();
+        properties.put(READY, ready);
+        return properties;
+    }
+
+    public void close() {
+        health.unregister();
+        problems.close();
+        readiness.close();
+    }
+}

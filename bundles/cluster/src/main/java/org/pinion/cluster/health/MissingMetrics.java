@@ -1,0 +1,93 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.health;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.placement.AllocationEligibility;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Metric;
+import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+
+/** Living members that get no new pins because a metric of theirs is missing. For one thread. */
+final class MissingMetrics {
+    /** A peer that comes tells of itself before it has measured. */
+    static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
+
+    private final Executors executors;
+    private final Part<Monitor> monitor;
+    private final Part<Allocator> allocator;
+    private final Part<ClusterConfig> config;
+    private final AllocationEligibility eligibility;
+    private final Map<PeerId, Long> sinceNanos = new HashMap<>();
+
+    MissingMetrics(LocalPeer peer) {
+        executors = peer.executors();
+        monitor = peer.part(Monitor.class);
+        allocator = peer.part(Allocator.class);
+        config = peer.part(ClusterConfig.class);
+        eligibility = new AllocationEligibility(peer);
+    }
+
+    /** What is wrong with whom, in words. */
+    Map<PeerId, String> check() {
+        Map<PeerId, String> missing = missing();
+        long now = executors.nanoTime();
+        sinceNanos.keySet().retainAll(missing.keySet());
+        missing.keySet().removeIf(peer -> {
+            Long since = sinceNanos.putIfAbsent(peer, now);
+            return since == null || now - since < GRACE_PERIOD.toNanos();
+        });
+        return missing;
+    }
+
+    private Map<PeerId, String> missing() {
+        Map<PeerId, String> missing = new TreeMap<>();
+        Monitor monitor = this.monitor.now();
+        Allocator allocator = this.allocator.now();
+        ClusterConfig config = this.config.now();
+        if (monitor == null || allocator == null || config == null) {
+            return missing;
+        }
+        Predicate<PeerId> allowed = eligibility.filter(config.settings());
+        List<PeerId> living = monitor.latest("ping").stream()
+                .map(Metric::peer)
+                .filter(allowed)
+                .toList();
+        for (String name : allocator.metrics()) {
+            Set<PeerId> measured =
+                    monitor.latest(name).stream().map(Metric::peer).collect(Collectors.toSet());
+            living.stream()
+                    .filter(peer -> !measured.contains(peer))
+                    .forEach(
+                            peer -> missing.putIfAbsent(
+                                    peer,
+                                    "its metric " + name
+                                            + " is missing, so it gets no new pins; look into its log for the"
+                                            + " informer that fails, or take the metric out of allocator.balanced.allocate_by"));
+        }
+        return missing;
+    }
+}

@@ -1,0 +1,208 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.health;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.ClusterLog;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.PluginCalls;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.IpfsId;
+import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Waits for consensus, then for the IPFS node, then for whatever else a peer needs, and tells once that the peer is ready.
+ * Fields belong to the lane.
+ */
+final class PeerReadiness {
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final int MAX_QUEUED = 1024;
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Part<Consensus> consensus;
+    private final Part<IpfsConnector> ipfs;
+    private final Part<Datastore> datastore;
+    private final List<Part<?>> needed;
+    private volatile boolean hadDatastore;
+    private final Lane lane;
+    private final Runnable whenReady;
+    private @Nullable Consensus asked;
+    private boolean consensusReady;
+    private boolean ipfsReady;
+    private boolean askingIpfs;
+    private boolean loggedWaiting;
+    private volatile boolean ready;
+    private volatile String waitsFor = "consensus is not ready yet";
+
+    /**
+     * Nothing was asked yet.
+     *
+     * @param whenReady called once, in this object's lane
+     */
+    PeerReadiness(LocalPeer peer, Runnable whenReady) {
+        self = peer.id();
+        executors = peer.executors();
+        consensus = peer.part(Consensus.class);
+        ipfs = peer.part(IpfsConnector.class);
+        datastore = peer.part(Datastore.class);
+        needed = List.of(
+                peer.part(ClusterConfig.class),
+                peer.host(),
+                peer.part(RpcClient.class),
+                consensus,
+                peer.part(PinState.class),
+                peer.part(PinTracker.class),
+                peer.part(Monitor.class),
+                peer.part(Allocator.class),
+                ipfs);
+        this.whenReady = whenReady;
+        lane = executors.lane("cluster.ready", MAX_QUEUED);
+    }
+
+    /** Whether the peer was ready once. */
+    boolean wasReady() {
+        return ready;
+    }
+
+    /** What is missing now. */
+    List<String> missing() {
+        List<String> missing = new ArrayList<>();
+        unavailable().forEach(part -> missing.add(part.name() + " is not available"));
+        if (datastore.now() instanceof ProblemSource store) {
+            store.problems().stream()
+                    .filter(problem -> problem.code().equals(StoreFaults.UNWRITABLE))
+                    .forEach(problem -> missing.add("the datastore cannot write: " + problem.text()));
+        }
+        String waiting = waitsFor;
+        if (!ready && !waiting.isEmpty()) {
+            missing.add(waiting);
+        }
+        return missing;
+    }
+
+    /** What a working peer needs and does not have; another consensus and tracker may do without a datastore. */
+    private List<Part<?>> unavailable() {
+        List<Part<?>> away = new ArrayList<>();
+        for (Part<?> part : needed) {
+            if (part.now() == null) {
+                away.add(part);
+            }
+        }
+        if (datastore.now() != null) {
+            hadDatastore = true;
+        } else if (hadDatastore) {
+            away.add(datastore);
+        }
+        return away;
+    }
+
+    /** Some part came or went. */
+    void partsChanged() {
+        if (!ready) {
+            lane.execute(this::advance);
+        }
+    }
+
+    private void advance() {
+        if (ipfsReady) {
+            finish();
+        } else if (consensusReady) {
+            askIpfs();
+        } else {
+            askConsensus();
+        }
+    }
+
+    /** Both answered: as soon as nothing else is missing the peer is ready. */
+    private void finish() {
+        if (!ready && unavailable().isEmpty()) {
+            ready = true;
+            ClusterLog.ready();
+            whenReady.run();
+        }
+    }
+
+    private void askConsensus() {
+        Consensus consensus = this.consensus.now();
+        if (consensus == null || consensus.equals(asked)) {
+            return;
+        }
+        asked = consensus;
+        PluginCalls.call(consensus::ready)
+                .whenComplete((nothing, failure) -> lane.execute(() -> {
+                    if (!consensus.equals(this.consensus.now())) {
+                        asked = null;
+                        advance();
+                    } else if (failure != null) {
+                        ClusterLog.consensusFailed(
+                                String.valueOf(ClusterException.of(failure).getMessage()));
+                    } else {
+                        consensusReady = true;
+                        waitsFor = "the IPFS node has not answered yet";
+                        ClusterLog.members(self, consensus.peers());
+                        askIpfs();
+                    }
+                }));
+    }
+
+    private void askIpfs() {
+        IpfsConnector ipfs = this.ipfs.now();
+        if (ready || askingIpfs || ipfs == null) {
+            return;
+        }
+        askingIpfs = true;
+        PluginCalls.call(ipfs::id).whenComplete((id, failure) -> lane.execute(() -> answered(id, failure)));
+    }
+
+    private void answered(@Nullable IpfsId id, @Nullable Throwable failure) {
+        PeerId node = id == null ? null : id.id();
+        if (failure == null && node != null) {
+            ClusterLog.ipfsReady(node);
+            ipfsReady = true;
+            waitsFor = "";
+            finish();
+            return;
+        }
+        if (!loggedWaiting) {
+            loggedWaiting = true;
+            ClusterLog.waitingForIpfs();
+        }
+        lane.schedule(RETRY, () -> {
+            askingIpfs = false;
+            askIpfs();
+        });
+    }
+
+    void close() {
+        lane.close();
+    }
+}

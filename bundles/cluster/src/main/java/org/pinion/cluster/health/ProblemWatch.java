@@ -1,0 +1,210 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.health;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.pinion.cluster.common.ClusterLog;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.common.ProblemSources;
+import org.pinion.cluster.health.ProblemDebouncer.Change;
+import org.pinion.cluster.health.ProblemDebouncer.ProblemKey;
+import org.pinion.cluster.heartbeat.ForeignPeers;
+import org.pinion.cluster.heartbeat.FullPeers;
+import org.pinion.cluster.heartbeat.PeerDirectory;
+import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.cluster.host.RoutedHost;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.Alert;
+import org.pinion.spi.Metric;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+
+/**
+ * Makes known what is wrong: with this peer in the log, as an alert and in its pings; with others, who say it in theirs,
+ * as an alert. Fields belong to the lane.
+ */
+final class ProblemWatch {
+    static final Duration ROUND = Duration.ofSeconds(5);
+
+    private static final int MAX_QUEUED = 16;
+    private static final int MAX_FOREIGN = 10_000;
+
+    private final PeerId self;
+    private final Executors executors;
+    private final ProblemSources problems;
+    private final Part<Monitor> monitor;
+    private final FullPeers fullPeers;
+    private final Part<Host> host;
+    private final Part<ClusterConfig> config;
+    private final PeerDirectory directory;
+    private final UnreachablePeers unreachable;
+    private final MissingMetrics missingMetrics;
+    private final ReplicaCountCheck replicaCounts;
+    private final Runnable pingNow;
+    private final Lane lane;
+    private final TrustCheck trust;
+    private final DuplicateIdentities duplicates;
+    private final List<ProblemSource> checks;
+    private final ProblemDebouncer debouncer = new ProblemDebouncer();
+    private final ProblemHistory history = new ProblemHistory();
+    private Set<String> announced = Set.of();
+
+    /**
+     * Looks at nothing yet.
+     *
+     * @param pingNow sends this peer's problems to the others
+     */
+    ProblemWatch(LocalPeer peer, Runnable pingNow) {
+        self = peer.id();
+        executors = peer.executors();
+        problems = peer.problems();
+        monitor = peer.part(Monitor.class);
+        fullPeers = new FullPeers(peer);
+        host = peer.host();
+        config = peer.part(ClusterConfig.class);
+        directory = new PeerDirectory(peer);
+        unreachable = new UnreachablePeers(peer);
+        missingMetrics = new MissingMetrics(peer);
+        replicaCounts = new ReplicaCountCheck(peer);
+        this.pingNow = pingNow;
+        lane = executors.lane("cluster.problems", MAX_QUEUED);
+        trust = new TrustCheck(peer, lane);
+        duplicates = new DuplicateIdentities(peer, lane);
+        checks = List.of(new ForeignPeers(peer), trust, duplicates);
+    }
+
+    void start() {
+        checks.forEach(problems::setSource);
+        lane.execute(this::round);
+    }
+
+    private void round() {
+        lane.schedule(ROUND, this::round);
+        trust.check();
+        duplicates.check();
+        SortedMap<String, Problem> own = problems.byCode();
+        Map<ProblemKey, String> all = new LinkedHashMap<>();
+        Map<ProblemKey, Instant> since = new HashMap<>();
+        own.forEach((code, problem) -> {
+            all.put(new ProblemKey(self, code), problem.text());
+            since.put(new ProblemKey(self, code), problem.since());
+        });
+        Monitor monitor = this.monitor.now();
+        if (monitor != null) {
+            monitor.latest("ping").forEach(ping -> addAnnounced(ping, all, since));
+            addObserved(all, since);
+        }
+        replicaCounts.countIfDue(all.keySet());
+        List<Change> changes = debouncer.update(all, executors.nanoTime());
+        history.update(all, since, this::nameOf, changes, executors.clock().instant());
+        changes.forEach(this::report);
+        if (!own.keySet().equals(announced)) {
+            pingNow.run();
+        }
+        announced = Set.copyOf(own.keySet());
+    }
+
+    private String nameOf(PeerId peer) {
+        ClusterConfig config = this.config.now();
+        return peer.equals(self) && config != null
+                ? config.settings().peername()
+                : directory.lastPing(peer).peername();
+    }
+
+    /** What others do not say of themselves: because they are away, of another make, or do not know it. */
+    private void addObserved(Map<ProblemKey, String> all, Map<ProblemKey, Instant> since) {
+        fullPeers.full().forEach(peer -> all.putIfAbsent(new ProblemKey(peer, ProblemCodes.DISK_FULL), FullPeers.TEXT));
+        missingMetrics.check().forEach((peer, text) -> {
+            if (!all.containsKey(new ProblemKey(peer, ProblemCodes.IPFS_AWAY))) {
+                all.put(new ProblemKey(peer, ProblemCodes.METRICS_MISSING), text);
+            }
+        });
+        unreachable.current().forEach((peer, when) -> {
+            all.put(new ProblemKey(peer, ProblemCodes.PEER_AWAY), unreachable.text());
+            since.put(new ProblemKey(peer, ProblemCodes.PEER_AWAY), when);
+        });
+        if (host.now() instanceof RoutedHost routed) {
+            routed.secretMismatches()
+                    .forEach((peer, text) -> all.put(new ProblemKey(peer, ProblemCodes.SECRET_DIFFERS), text));
+        }
+    }
+
+    private void addAnnounced(Metric ping, Map<ProblemKey, String> all, Map<ProblemKey, Instant> since) {
+        PeerId peer = ping.peer();
+        // most pings say nothing of the kind, so that they need not be read
+        if (!peer.equals(self) && ping.value().contains(PingValue.PROBLEMS) && all.size() < MAX_FOREIGN) {
+            PingValue said = PingValue.parse(ping.value());
+            said.problems().forEach((code, text) -> all.put(new ProblemKey(peer, code), text));
+            said.since().forEach((code, when) -> since.put(new ProblemKey(peer, code), when));
+        }
+    }
+
+    private void report(Change change) {
+        ProblemKey trouble = change.key();
+        boolean own = trouble.peer().equals(self);
+        if (own) {
+            switch (change.step()) {
+                case BEGAN -> ClusterLog.problemBegan(trouble.code(), change.text());
+                case LASTS -> ClusterLog.problemLasts(trouble.code(), change.lasted(), change.text());
+                case OVER -> ClusterLog.problemEnded(trouble.code(), change.lasted());
+            }
+        }
+        // that pings stopped is an alert already
+        if (change.step() == ProblemDebouncer.Step.BEGAN && !trouble.code().equals(ProblemCodes.PEER_AWAY)) {
+            if (!own) {
+                ClusterLog.problemOf(trouble.peer(), trouble.code(), change.text());
+            }
+            Instant now = executors.clock().instant();
+            long nanos = Metric.unixNanos(now);
+            Metric metric = new Metric(trouble.code(), trouble.peer(), change.text(), nanos, true, 0, false, nanos);
+            problems.notifyListeners(new Alert(metric, now));
+        }
+    }
+
+    /** What is known of all peers. */
+    ClusterHealth history() {
+        return history;
+    }
+
+    /** Who hears of pings that stopped. */
+    UnreachablePeers unreachable() {
+        return unreachable;
+    }
+
+    /** Who counts the copies of pins. */
+    ReplicaCountCheck replicaCounts() {
+        return replicaCounts;
+    }
+
+    void close() {
+        lane.close();
+        checks.forEach(problems::unsetSource);
+        duplicates.close();
+    }
+}

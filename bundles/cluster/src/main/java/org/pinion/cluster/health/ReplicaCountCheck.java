@@ -1,0 +1,256 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.health;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.heartbeat.ClusterBoundary;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Metric;
+import org.pinion.spi.Pin;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports how many pins have fewer complete copies than they need, or more than they want. It decides when a {@link
+ * ReplicaCensus} runs: after a change of the pin set, the members or their problems, and otherwise every {@code
+ * pin_recover_interval}, which is when trackers notice lost pins. A long count is followed by a long pause. Any thread.
+ */
+final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSource {
+    /** Ping intervals for which the members must be unchanged, so that a restart raises no alarm. */
+    static final int PINGS_UNTIL_SETTLED = 2;
+    /** Ping intervals that a new pin gets to reach its holders. */
+    static final int PINGS_UNTIL_KNOWN = 8;
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    /** The pause after a count is so many times what the count took beyond {@link #NEGLIGIBLE}. */
+    private static final int PAUSE_FACTOR = 50;
+
+    private static final Duration NEGLIGIBLE = Duration.ofMillis(300);
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+    /** Where members come and go all the time they never settle; so many ping intervals are waited at most. */
+    private static final int PINGS_UNTIL_FORCED = 40;
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Workers workers;
+    private final Part<ClusterConfig> config;
+    private final Part<Monitor> monitor;
+    private final Part<TrustPolicy> trust;
+    private final Part<PinState> state;
+    private final ClusterBoundary boundary;
+    private final ReplicaReports reports;
+    private final LastingProblem problem;
+    private volatile boolean due = true;
+    /** There are new pins, which are worth counting once they have had time to reach their holders. */
+    private volatile boolean changed;
+
+    private volatile Set<PeerId> live = Set.of();
+    private volatile ReplicaCensus.@Nullable Result result;
+
+    /** Guarded by this, like all below. */
+    private Set<ProblemDebouncer.ProblemKey> troubles = Set.of();
+
+    private long unchangedNanos;
+    private long liveSinceNanos;
+    private long settledNanos;
+    private long countedNanos;
+    private long nextNanos;
+    private boolean running;
+
+    ReplicaCountCheck(LocalPeer peer) {
+        self = peer.id();
+        executors = peer.executors();
+        workers = peer.workers();
+        config = peer.part(ClusterConfig.class);
+        monitor = peer.part(Monitor.class);
+        trust = peer.part(TrustPolicy.class);
+        state = peer.part(PinState.class);
+        boundary = new ClusterBoundary(peer);
+        reports = new ReplicaReports(peer);
+        problem = new LastingProblem(ProblemCodes.TOO_FEW_COPIES, Duration.ZERO, executors);
+        nextNanos = executors.nanoTime();
+        settledNanos = nextNanos;
+    }
+
+    @Override
+    public void pinned(Pin pin) {
+        changed = true;
+        if (!pin.isEverywhere() && !live.containsAll(pin.allocations())) {
+            due = true;
+        }
+    }
+
+    @Override
+    public void unpinned(Pin pin) {
+        // a count that found a shortage is repeated anyway
+    }
+
+    /**
+     * Counts anew in the background when there is a reason.
+     *
+     * @param troubles the present problems of all peers
+     */
+    void countIfDue(Set<ProblemDebouncer.ProblemKey> troubles) {
+        ClusterConfig config = this.config.now();
+        Monitor monitor = this.monitor.now();
+        TrustPolicy trust = this.trust.now();
+        PinState state = this.state.now();
+        // a peer pings once it is ready; until then it may not know the members
+        if (config == null
+                || monitor == null
+                || trust == null
+                || state == null
+                || monitor.latest("ping", self).isEmpty()) {
+            return;
+        }
+        ClusterSettings settings = config.settings();
+        ReplicaCensus.Members members = members(trust, settings);
+        if (begin(members.live(), troubles, settings)) {
+            long began = executors.nanoTime();
+            workers.call("too many calls at once", () -> count(state, members, settings))
+                    .whenComplete((found, failure) -> end(began, failure, settings));
+        }
+    }
+
+    /** This peer comes first because asking it is cheapest. A follower asks nobody else, since nobody has to trust it. */
+    private ReplicaCensus.Members members(TrustPolicy trust, ClusterSettings settings) {
+        List<PeerId> others =
+                boundary.otherLiveMembers().stream().map(Metric::peer).toList();
+        Set<PeerId> all = new LinkedHashSet<>(List.of(self));
+        others.stream().filter(trust::isTrusted).forEach(all::add);
+        all.addAll(others);
+        return new ReplicaCensus.Members(
+                all, settings.followerMode() ? Set.copyOf(others) : Set.of(), trust::isTrusted);
+    }
+
+    private synchronized boolean begin(
+            Set<PeerId> liveNow, Set<ProblemDebouncer.ProblemKey> troublesNow, ClusterSettings settings) {
+        long now = executors.nanoTime();
+        long ping = settings.monitorPingInterval().toNanos();
+        if (!liveNow.equals(live)) {
+            live = liveNow;
+            liveSinceNanos = now;
+            due = true;
+        }
+        if (!troublesNow.equals(troubles)
+                || now - countedNanos >= settings.pinRecoverInterval().toNanos()) {
+            troubles = Set.copyOf(troublesNow);
+            due = true;
+        }
+        if (!changed) {
+            unchangedNanos = now;
+        } else if (now - unchangedNanos >= PINGS_UNTIL_KNOWN * ping) {
+            due = true;
+        }
+        if (now - liveSinceNanos < PINGS_UNTIL_SETTLED * ping && now - settledNanos < PINGS_UNTIL_FORCED * ping) {
+            return false;
+        }
+        settledNanos = now;
+        if (!due || running || now - nextNanos < 0) {
+            return false;
+        }
+        running = true;
+        due = false;
+        changed = false;
+        unchangedNanos = now;
+        countedNanos = now;
+        return true;
+    }
+
+    private ReplicaCensus.Result count(PinState state, ReplicaCensus.Members members, ClusterSettings settings) {
+        Instant now = executors.clock().instant();
+        Duration grace = settings.monitorPingInterval().multipliedBy(PINGS_UNTIL_KNOWN);
+        Predicate<Pin> isNew = pin -> {
+            Instant made = pin.timestamp();
+            return made != null && Duration.between(made, now).abs().compareTo(grace) < 0;
+        };
+        ReplicaCensus.Result last = result;
+        Set<Cid> earlier = last == null ? Set.of() : last.lacking();
+        ReplicaCensus.Result found = new ReplicaCensus(state, reports, members, isNew, earlier, executors.nanoTime())
+                .count(ReplicaCensus.SLICE);
+        result = found;
+        if (found.skippedNew()) {
+            changed = true;
+        }
+        if (!found.lacking().isEmpty() || found.tooMany() > 0) {
+            due = true;
+        }
+        return found;
+    }
+
+    private synchronized void end(long beganNanos, @Nullable Throwable failure, ClusterSettings settings) {
+        if (failure != null) {
+            due = true;
+            LOG.debug(
+                    "copies could not be counted: {}",
+                    ClusterException.of(failure).getMessage());
+        }
+        long now = executors.nanoTime();
+        long rest = Math.min(PAUSE_FACTOR * (now - beganNanos - NEGLIGIBLE.toNanos()), LONGEST_PAUSE.toNanos());
+        nextNanos = now + Math.max(settings.monitorPingInterval().toNanos(), rest);
+        running = false;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        ReplicaCensus.Result last = result;
+        if (last == null || last.tooFew() == 0) {
+            return problem.look(null);
+        }
+        return problem.look((last.tooFew() == 1 ? "1 pin has" : last.tooFew() + " pins have")
+                + " fewer complete copies than replication_factor_min requires; for example, ipfs-cluster-ctl status "
+                + last.example() + " shows which peers lack one. Start the peers that are offline, and run"
+                + " ipfs-cluster-ctl recover --all for pins that failed. " + RepinningAdvice.of(config.now()));
+    }
+
+    @Override
+    public List<Figure> figures() {
+        ReplicaCensus.Result last = result;
+        return last == null
+                ? List.of()
+                : List.of(
+                        Figure.gauge(
+                                "pinion_pins_too_few_copies",
+                                "Pins with fewer complete copies than their minimum",
+                                last.tooFew()),
+                        Figure.gauge(
+                                "pinion_pins_too_many_copies",
+                                "Pins with more complete copies than their maximum",
+                                last.tooMany()));
+    }
+}

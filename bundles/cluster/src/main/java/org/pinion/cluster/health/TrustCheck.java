@@ -1,0 +1,185 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.health;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.common.RpcFailures;
+import org.pinion.cluster.heartbeat.ClusterBoundary;
+import org.pinion.cluster.heartbeat.MemberProfile;
+import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Metric;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.rpc.RpcMethods;
+
+/**
+ * Reports members of a CRDT cluster that accept writes which other such members ignore. Followers write nothing, so they
+ * need no trust and report nothing.
+ *
+ * <p>Each peer reports the writers that it does not trust. A peer that announces no role reports nothing itself and may be
+ * a follower, so it is only tested for whether it trusts this peer, with a call that needs trust. {@link #check} and the
+ * fields belong to the lane.
+ */
+final class TrustCheck implements ProblemSource {
+    private static final Cid PROBED = Cid.v1(Cid.RAW, Multihash.identity(new byte[0]));
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int PROBES_PER_ROUND = 8;
+    private static final int PINGS_UNTIL_RETRY = 4;
+    private static final int PINGS_UNTIL_RECHECK = 40;
+    /** With more, the text would be cut in pings. */
+    private static final int MAX_NAMED = 2;
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Lane lane;
+    private final Part<ClusterConfig> config;
+    private final Part<NamedCluster> named;
+    private final Part<TrustPolicy> trust;
+    private final Part<RpcClient> rpc;
+    private final ClusterBoundary boundary;
+    private final LastingProblem problem;
+    private final Map<PeerId, Probe> probes = new TreeMap<>();
+    private volatile List<Problem> problems = List.of();
+
+    private static final class Probe {
+        private boolean running;
+        private boolean refused;
+        private long dueNanos;
+
+        private Probe(long dueNanos) {
+            this.dueNanos = dueNanos;
+        }
+    }
+
+    TrustCheck(LocalPeer peer, Lane lane) {
+        self = peer.id();
+        executors = peer.executors();
+        this.lane = lane;
+        config = peer.part(ClusterConfig.class);
+        named = peer.part(NamedCluster.class);
+        trust = peer.part(TrustPolicy.class);
+        rpc = peer.part(RpcClient.class);
+        boundary = new ClusterBoundary(peer);
+        problem = new LastingProblem(ProblemCodes.TRUST_MISSING, Duration.ZERO, executors);
+    }
+
+    /** Compares the trust settings with the live members, and starts the probes that are due. */
+    void check() {
+        ClusterConfig config = this.config.now();
+        TrustPolicy trust = this.trust.now();
+        NamedCluster named = this.named.now();
+        if (config == null
+                || trust == null
+                || named == null
+                || config.settings().followerMode()) {
+            probes.clear();
+            problems = problem.look(null);
+            return;
+        }
+        // with this setting the peers that hold the content are untrusted on purpose
+        boolean intended = config.settings().pinOnly() == ClusterSettings.PinOnly.UNTRUSTED;
+        List<PeerId> untrusted = new ArrayList<>();
+        Set<PeerId> unannounced = new HashSet<>();
+        for (Metric ping : boundary.otherLiveMembers()) {
+            MemberProfile.Role role = PingValue.parse(ping.value()).profile().role();
+            if (role == MemberProfile.Role.WRITER && !intended && !trust.isTrusted(ping.peer())) {
+                untrusted.add(ping.peer());
+            } else if (role == MemberProfile.Role.UNKNOWN && isReadyAndConnected(ping, named)) {
+                unannounced.add(ping.peer());
+            }
+        }
+        probe(unannounced, config.settings().monitorPingInterval());
+        List<PeerId> refusing = probes.entrySet().stream()
+                .filter(probe -> probe.getValue().refused)
+                .map(Map.Entry::getKey)
+                .toList();
+        problems = problem.look(untrusted.isEmpty() && refusing.isEmpty() ? null : text(untrusted, refusing));
+    }
+
+    /** A peer that is still starting refuses everybody, and has only the empty ping that was booked for it here. */
+    private static boolean isReadyAndConnected(Metric ping, NamedCluster named) {
+        return !ping.value().isEmpty() && named.affiliation(ping.peer()) == NamedCluster.Affiliation.SAME;
+    }
+
+    private void probe(Set<PeerId> peers, Duration pingInterval) {
+        long now = executors.nanoTime();
+        probes.keySet().retainAll(peers);
+        peers.forEach(peer -> probes.computeIfAbsent(peer, key -> new Probe(now)));
+        RpcClient rpc = this.rpc.now();
+        if (rpc != null) {
+            probes.entrySet().stream()
+                    .filter(probe -> !probe.getValue().running && now - probe.getValue().dueNanos >= 0)
+                    .sorted(Comparator.comparingLong(probe -> probe.getValue().dueNanos - now))
+                    .limit(PROBES_PER_ROUND)
+                    .forEach(probe -> start(rpc, probe.getKey(), probe.getValue(), pingInterval));
+        }
+    }
+
+    private void start(RpcClient rpc, PeerId peer, Probe probe, Duration pingInterval) {
+        probe.running = true;
+        rpc.call(peer, RpcMethods.TRACKER_STATUS, PROBED, TIMEOUT)
+                .whenComplete((status, failure) -> lane.executeAlways(() -> {
+                    probe.running = false;
+                    probe.refused = failure != null && RpcFailures.isUnauthorized(failure);
+                    int pings = failure == null ? PINGS_UNTIL_RECHECK : PINGS_UNTIL_RETRY;
+                    probe.dueNanos = executors.nanoTime()
+                            + pingInterval.multipliedBy(pings).toNanos();
+                }));
+    }
+
+    private String text(List<PeerId> untrusted, List<PeerId> refusing) {
+        List<String> findings = new ArrayList<>();
+        if (!untrusted.isEmpty()) {
+            findings.add("this peer does not trust " + names(untrusted));
+        }
+        if (!refusing.isEmpty()) {
+            findings.add("this peer (" + self + ") is not trusted by " + names(refusing));
+        }
+        return String.join(", and ", findings)
+                + "; pins made on an untrusted peer arrive late or never. List all peers that write in"
+                + " consensus.crdt.trusted_peers on every peer, and set cluster.follower_mode on the others";
+    }
+
+    private static String names(List<PeerId> peers) {
+        String named = peers.stream().limit(MAX_NAMED).map(PeerId::toString).collect(Collectors.joining(", "));
+        return peers.size() > MAX_NAMED ? named + " and " + (peers.size() - MAX_NAMED) + " more" : named;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return problems;
+    }
+}

@@ -1,0 +1,66 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.util.Arrays;
+import org.pinion.spi.config.ClusterSettings;
+
+/**
+ * What a peer announces in its pings about its place in the cluster. Peers of the reference and of earlier releases
+ * announce nothing, and neither does a peer whose consensus component is not running.
+ *
+ * @param cluster {@value #RAFT}, or {@value #CRDT} and the cluster's name; empty = not announced
+ * @param role whether it changes the pin set
+ * @param repins whether it allocates the pins of dead peers anew
+ */
+public record MemberProfile(String cluster, Role role, boolean repins) {
+    public static final MemberProfile UNKNOWN = new MemberProfile("", Role.UNKNOWN, false);
+
+    static final String RAFT = "raft";
+    static final String CRDT = "crdt:";
+
+    /** Whether a peer changes the pin set. */
+    public enum Role {
+        WRITER("writer"),
+        FOLLOWER("follower"),
+        UNKNOWN("");
+
+        private final String text;
+
+        Role(String text) {
+            this.text = text;
+        }
+
+        String text() {
+            return text;
+        }
+
+        static Role of(String text) {
+            return Arrays.stream(values())
+                    .filter(role -> role.text.equals(text))
+                    .findFirst()
+                    .orElse(UNKNOWN);
+        }
+    }
+
+    /** The profile of a peer with these settings; {@code cluster} is as in the record. */
+    static MemberProfile of(String cluster, ClusterSettings settings) {
+        if (cluster.isEmpty()) {
+            return UNKNOWN;
+        }
+        return settings.followerMode()
+                ? new MemberProfile(cluster, Role.FOLLOWER, false)
+                : new MemberProfile(cluster, Role.WRITER, !settings.disableRepinning());
+    }
+}

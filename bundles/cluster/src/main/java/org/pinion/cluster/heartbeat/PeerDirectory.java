@@ -1,0 +1,93 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.common.ProblemSources;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.PeerPinStatus;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+
+/** What other peers said of themselves in their last pings, for those that cannot be asked. Any thread. */
+public final class PeerDirectory {
+    private final PeerId self;
+    private final ProblemSources problems;
+    private final Part<Monitor> monitor;
+    private final ClockSkew clocks;
+    private final FullPeers fullPeers;
+    private final ForeignPeers foreign;
+
+    public PeerDirectory(LocalPeer peer) {
+        self = peer.id();
+        problems = peer.problems();
+        monitor = peer.part(Monitor.class);
+        clocks = new ClockSkew(peer);
+        fullPeers = new FullPeers(peer);
+        foreign = new ForeignPeers(peer);
+    }
+
+    /** The last ping's value, expired ones too. */
+    public PingValue lastPing(PeerId peer) {
+        Monitor monitor = this.monitor.now();
+        return monitor == null
+                ? PingValue.UNKNOWN
+                : monitor.latest("ping", peer)
+                        .map(metric -> PingValue.parse(metric.value()))
+                        .orElse(PingValue.UNKNOWN);
+    }
+
+    /** What is wrong with a peer, one line each. */
+    public List<String> problems(PeerId peer) {
+        boolean own = peer.equals(self);
+        SortedMap<String, String> all = new TreeMap<>();
+        if (own) {
+            problems.byCode().forEach((code, problem) -> all.put(code, problem.text()));
+        } else {
+            all.putAll(lastPing(peer).problems());
+        }
+        String clock = own ? "" : clocks.describe(peer);
+        if (!clock.isEmpty()) {
+            all.put(ProblemCodes.CLOCKS_APART, clock);
+        }
+        String cluster = foreign.describe(peer);
+        if (!cluster.isEmpty()) {
+            all.put(ProblemCodes.CLUSTER_DIFFERS, cluster);
+        }
+        if (!own && fullPeers.full().contains(peer)) {
+            all.putIfAbsent(ProblemCodes.DISK_FULL, FullPeers.TEXT);
+        }
+        return all.entrySet().stream()
+                .map(problem -> problem.getKey() + ": " + problem.getValue())
+                .toList();
+    }
+
+    /** Whether others reach a peer from outside its network, one line; empty when that is not known. */
+    public String reachability(PeerId peer) {
+        return peer.equals(self) ? problems.reachability() : lastPing(peer).reachability();
+    }
+
+    /** A status that this peer gives in the name of another. */
+    public PeerPinStatus status(PeerId peer, TrackerStatus status, @Nullable Instant when, String error) {
+        PingValue ping = lastPing(peer);
+        return new PeerPinStatus(ping.peername(), ping.ipfsId(), ping.ipfsAddresses(), status, when, error, 0, false);
+    }
+}

@@ -1,0 +1,163 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.IntervalTimer;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemSources;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.informer.Informer.Reading;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+
+/**
+ * What a ready peer tells the others again and again, and whether a peer is still a
+ * member. Fields belong to the lane.
+ */
+final class PingPublisher {
+    private static final String PING = "ping";
+    private static final Duration FALLBACK = Duration.ofSeconds(15);
+    private static final int MAX_QUEUED = 4096;
+
+    private final Executors executors;
+    private final ProblemSources problems;
+    private final Part<ClusterConfig> config;
+    private final Part<Monitor> monitor;
+    private final Part<IpfsConnector> ipfs;
+    private final Part<Datastore> datastore;
+    private final Lane lane;
+    private final IntervalTimer timer;
+    private final MetricPublisher metrics;
+    private final InformerScheduler informers;
+    private final IpfsIdCache node;
+    private final ClusterBoundary boundary;
+    private boolean started;
+
+    /** What metrics come from and go to, as it was when it was looked at last. */
+    private List<@Nullable Object> sources = List.of();
+
+    PingPublisher(LocalPeer peer, MetricPublisher metrics, InformerScheduler measuring, IpfsIdCache node) {
+        executors = peer.executors();
+        problems = peer.problems();
+        config = peer.part(ClusterConfig.class);
+        monitor = peer.part(Monitor.class);
+        ipfs = peer.part(IpfsConnector.class);
+        datastore = peer.part(Datastore.class);
+        this.metrics = metrics;
+        this.informers = measuring;
+        this.node = node;
+        boundary = new ClusterBoundary(peer);
+        lane = executors.lane("cluster.loops", MAX_QUEUED);
+        timer = new IntervalTimer(peer, lane, ClusterSettings::monitorPingInterval, FALLBACK);
+    }
+
+    /** The peer is ready. */
+    void start() {
+        lane.execute(() -> {
+            started = true;
+            ping();
+            republishAfterSwap();
+        });
+    }
+
+    /** Some part came or went. */
+    void partsChanged() {
+        lane.execute(() -> {
+            if (started) {
+                republishAfterSwap();
+                if (timer.isOutdated()) {
+                    ping();
+                }
+            }
+        });
+    }
+
+    /** Counts a peer that was reached as a member until its own pings come. */
+    void assumeAlive(PeerId peer) {
+        Monitor monitor = this.monitor.now();
+        Instant now = executors.clock().instant();
+        if (monitor != null
+                && monitor.latest(PING, peer)
+                        .filter(metric -> !metric.isDiscardable(now))
+                        .isEmpty()) {
+            monitor.log(metrics.metric(
+                    new Reading(PING, "", 0, false, true),
+                    peer,
+                    timer.interval().multipliedBy(2)));
+        }
+    }
+
+    /** Something that pings say changed. */
+    void pingNow() {
+        lane.execute(() -> {
+            if (started) {
+                publishPing();
+            }
+        });
+    }
+
+    private void ping() {
+        node.refresh().thenRun(() -> lane.execute(this::publishPing));
+        timer.schedule(this::ping);
+    }
+
+    private void publishPing() {
+        String value = PingValue.of(peername(), node.current(), problems.forPings())
+                .withReachability(problems.reachability())
+                .withProfile(profile())
+                .toJson();
+        metrics.publish(
+                List.of(new Reading(PING, value, 0, false, true)),
+                timer.interval().multipliedBy(2));
+    }
+
+    /** After one of them was replaced everything is measured and told at once: metrics of before may be lost. */
+    private void republishAfterSwap() {
+        List<@Nullable Object> now = Arrays.asList(this.monitor.now(), ipfs.now(), datastore.now());
+        if (now.equals(sources)) {
+            return;
+        }
+        boolean first = sources.isEmpty();
+        sources = now;
+        if (!first && this.monitor.now() != null) {
+            publishPing();
+            informers.measureSoon();
+        }
+    }
+
+    private MemberProfile profile() {
+        ClusterConfig config = this.config.now();
+        return config == null ? MemberProfile.UNKNOWN : MemberProfile.of(boundary.ownCluster(), config.settings());
+    }
+
+    private String peername() {
+        @Nullable ClusterConfig config = this.config.now();
+        return config == null ? "" : config.settings().peername();
+    }
+
+    void close() {
+        lane.close();
+    }
+}

@@ -1,0 +1,320 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.IpfsId;
+import org.pinion.spi.health.Problem;
+
+/**
+ * What a peer says of itself in its pings; a small JSON object, keys left out when empty.
+ *
+ * @param peername its configured name
+ * @param ipfsId its IPFS node; null = not known
+ * @param ipfsAddresses addresses of that node
+ * @param problems what is wrong with it, by code; the reference does not read them
+ * @param since when these began, by code, where it says so
+ * @param profile its cluster and role; the reference does not read it
+ * @spec docs/develop/protocols.md "Metrics over pubsub"
+ */
+public record PingValue(
+        String peername,
+        @Nullable PeerId ipfsId,
+        List<Multiaddr> ipfsAddresses,
+        SortedMap<String, String> problems,
+        Map<String, Instant> since,
+        String reachability,
+        MemberProfile profile) {
+    /** The key under which problems stand, as it is written. */
+    public static final String PROBLEMS = "\"problems\"";
+
+    private static final int MAX_PROBLEMS = 16;
+    private static final int MAX_PROBLEM_CHARS = 512;
+    private static final String SINCE = "problems_since";
+    private static final String PROBLEM_TEXT = ": ";
+
+    private static final String REACHABILITY = "reachability";
+    private static final String CLUSTER = "cluster";
+    private static final String CLUSTER_KEY = '"' + CLUSTER + "\":";
+    private static final String ROLE = "role";
+    private static final String REPINNING = "repinning";
+    private static final String ON = "on";
+
+    /** A peer that said nothing. */
+    public static final PingValue UNKNOWN = new PingValue("", null, List.of(), new TreeMap<>(), Map.of(), "");
+
+    public PingValue {
+        ipfsAddresses = List.copyOf(ipfsAddresses);
+        problems = Collections.unmodifiableSortedMap(new TreeMap<>(problems));
+        since = Map.copyOf(since);
+    }
+
+    /** The value of a peer that announces no profile. */
+    public PingValue(
+            String peername,
+            @Nullable PeerId ipfsId,
+            List<Multiaddr> ipfsAddresses,
+            SortedMap<String, String> problems,
+            Map<String, Instant> since,
+            String reachability) {
+        this(peername, ipfsId, ipfsAddresses, problems, since, reachability, MemberProfile.UNKNOWN);
+    }
+
+    public static PingValue of(String peername, IpfsId node, SortedMap<String, Problem> problems) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        Map<String, Instant> since = new HashMap<>();
+        problems.values().stream().limit(MAX_PROBLEMS).forEach(problem -> {
+            texts.put(problem.code(), cut(problem.text()));
+            since.put(problem.code(), problem.since().truncatedTo(ChronoUnit.SECONDS));
+        });
+        return new PingValue(peername, node.id(), node.withReachableAddresses().addresses(), texts, since, "");
+    }
+
+    /** The same of a peer that others reach like this. */
+    public PingValue withReachability(String now) {
+        return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, cut(now), profile);
+    }
+
+    public PingValue withProfile(MemberProfile now) {
+        return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, reachability, now);
+    }
+
+    /** Whether a value announces any cluster. */
+    static boolean namesACluster(String json) {
+        return json.contains(CLUSTER_KEY);
+    }
+
+    /** Whether a value announces a cluster other than {@code cluster}. It does not parse: allocations call it. */
+    public static boolean namesAnotherCluster(String json, String cluster) {
+        int at = json.indexOf(CLUSTER_KEY);
+        if (at < 0) {
+            return false;
+        }
+        StringBuilder expected = new StringBuilder(CLUSTER_KEY);
+        text(expected, cut(cluster));
+        return !json.startsWith(expected.toString(), at);
+    }
+
+    public String toJson() {
+        StringBuilder out = new StringBuilder("{");
+        if (!peername.isEmpty()) {
+            text(out.append("\"peer_name\":"), peername);
+        }
+        if (ipfsId != null) {
+            text(comma(out).append("\"ipfs_id\":"), ipfsId.toString());
+        }
+        if (!ipfsAddresses.isEmpty()) {
+            texts(comma(out).append("\"ipfs_addresses\":"), ipfsAddresses.stream());
+        }
+        if (!problems.isEmpty()) {
+            texts(
+                    comma(out).append(PROBLEMS).append(':'),
+                    problems.entrySet().stream().map(problem -> problem.getKey() + PROBLEM_TEXT + problem.getValue()));
+        }
+        if (!since.isEmpty()) {
+            texts(
+                    comma(out).append('"').append(SINCE).append("\":"),
+                    since.entrySet().stream().map(problem -> problem.getKey() + PROBLEM_TEXT + problem.getValue()));
+        }
+        if (!reachability.isEmpty()) {
+            text(comma(out).append('"').append(REACHABILITY).append("\":"), reachability);
+        }
+        if (!profile.cluster().isEmpty()) {
+            text(comma(out).append(CLUSTER_KEY), cut(profile.cluster()));
+            text(
+                    comma(out).append('"').append(ROLE).append("\":"),
+                    profile.role().text());
+            text(comma(out).append('"').append(REPINNING).append("\":"), profile.repins() ? ON : "off");
+        }
+        return out.append('}').toString();
+    }
+
+    /** Reads a value; one that cannot be understood, or a made-up ping without one, says nothing. */
+    public static PingValue parse(String json) {
+        if (json.isEmpty()) {
+            return UNKNOWN;
+        }
+        try {
+            return new Reader(json).read();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            return UNKNOWN;
+        }
+    }
+
+    private static String cut(String text) {
+        return text.length() <= MAX_PROBLEM_CHARS ? text : text.substring(0, MAX_PROBLEM_CHARS) + "\u2026";
+    }
+
+    private static void texts(StringBuilder out, Stream<?> all) {
+        StringJoiner list = new StringJoiner(",", "[", "]");
+        all.forEach(one -> {
+            StringBuilder quoted = new StringBuilder();
+            text(quoted, one.toString());
+            list.add(quoted);
+        });
+        out.append(list);
+    }
+
+    /** A problem as it is sent: code, colon, text. One of another form is left out. */
+    private static void problem(String sent, Map<String, String> problems) {
+        int end = sent.indexOf(PROBLEM_TEXT);
+        if (end > 0 && problems.size() < MAX_PROBLEMS && Problem.isCode(sent.substring(0, end))) {
+            problems.put(sent.substring(0, end), cut(sent.substring(end + PROBLEM_TEXT.length())));
+        }
+    }
+
+    /** When a problem began: code, colon, time. */
+    private static void began(String sent, Map<String, Instant> since) {
+        int end = sent.indexOf(PROBLEM_TEXT);
+        if (end > 0 && since.size() < MAX_PROBLEMS) {
+            try {
+                since.put(sent.substring(0, end), Instant.parse(sent.substring(end + PROBLEM_TEXT.length())));
+            } catch (DateTimeParseException e) {
+                // then it began when it was heard of
+            }
+        }
+    }
+
+    private static StringBuilder comma(StringBuilder out) {
+        return out.length() > 1 ? out.append(',') : out;
+    }
+
+    private static void text(StringBuilder out, String text) {
+        out.append('"');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' || c == '\\') {
+                out.append('\\').append(c);
+            } else if (c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029') {
+                out.append(String.format("\\u%04x", (int) c));
+            } else {
+                out.append(c);
+            }
+        }
+        out.append('"');
+    }
+
+    /** Reads one flat object of texts and lists of texts. */
+    private static final class Reader {
+        private final String json;
+        private int at;
+
+        Reader(String json) {
+            this.json = json;
+        }
+
+        PingValue read() {
+            String name = "";
+            PeerId id = null;
+            List<Multiaddr> addresses = new ArrayList<>();
+            SortedMap<String, String> problems = new TreeMap<>();
+            Map<String, Instant> since = new HashMap<>();
+            String reachability = "";
+            String cluster = "";
+            MemberProfile.Role role = MemberProfile.Role.UNKNOWN;
+            boolean repins = false;
+            expect('{');
+            while (!accept('}')) {
+                String key = text();
+                expect(':');
+                List<String> values = values();
+                switch (key) {
+                    case "peer_name" -> name = values.get(0);
+                    case "ipfs_id" -> id = values.get(0).isEmpty() ? null : PeerId.parse(values.get(0));
+                    case "ipfs_addresses" -> values.forEach(value -> addresses.add(Multiaddr.parse(value)));
+                    case "problems" -> values.forEach(value -> problem(value, problems));
+                    case SINCE -> values.forEach(value -> began(value, since));
+                    case REACHABILITY -> reachability = cut(values.get(0));
+                    case CLUSTER -> cluster = cut(values.get(0));
+                    case ROLE -> role = MemberProfile.Role.of(values.get(0));
+                    case REPINNING -> repins = values.get(0).equals(ON);
+                    default -> {
+                        // a later version may say more
+                    }
+                }
+                accept(',');
+            }
+            return new PingValue(
+                    name, id, addresses, problems, since, reachability, new MemberProfile(cluster, role, repins));
+        }
+
+        private List<String> values() {
+            if (!accept('[')) {
+                return List.of(text());
+            }
+            List<String> values = new ArrayList<>();
+            while (!accept(']')) {
+                values.add(text());
+                accept(',');
+            }
+            return values;
+        }
+
+        private String text() {
+            expect('"');
+            StringBuilder out = new StringBuilder();
+            for (char c = json.charAt(at++); c != '"'; c = json.charAt(at++)) {
+                out.append(c == '\\' ? escaped() : c);
+            }
+            return out.toString();
+        }
+
+        private char escaped() {
+            char c = json.charAt(at++);
+            return switch (c) {
+                case 'n' -> '\n';
+                case 't' -> '\t';
+                case 'r' -> '\r';
+                case 'b' -> '\b';
+                case 'f' -> '\f';
+                case 'u' -> {
+                    at += 4;
+                    yield (char) Integer.parseInt(json.substring(at - 4, at), 16);
+                }
+                default -> c;
+            };
+        }
+
+        private void expect(char wanted) {
+            if (!accept(wanted)) {
+                throw new IllegalArgumentException("no '" + wanted + "' at " + at);
+            }
+        }
+
+        private boolean accept(char wanted) {
+            while (at < json.length() && json.charAt(at) <= ' ') {
+                at++;
+            }
+            if (at < json.length() && json.charAt(at) == wanted) {
+                at++;
+                return true;
+            }
+            return false;
+        }
+    }
+}

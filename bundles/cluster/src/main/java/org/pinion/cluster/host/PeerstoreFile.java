@@ -1,0 +1,96 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.host;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.config.TextFile;
+import org.pinion.spi.datastore.DurableFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The peerstore file: an address a line. It is replaced as a whole, so that a crash leaves the old one or the new one,
+ * and keeps its permissions. Not for several threads.
+ */
+final class PeerstoreFile {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    private static final long MAX_BYTES = 16 << 20;
+
+    private final Path file;
+    private @Nullable String saved;
+
+    PeerstoreFile(Path file) {
+        this.file = file;
+    }
+
+    /** The lines; none when the file is not there or cannot be read, which is logged. */
+    List<String> read() {
+        try {
+            long size = Files.size(file);
+            if (size > MAX_BYTES) {
+                LOG.error("peerstore {} has {} bytes, limit {}: its peers are not used", file, size, MAX_BYTES);
+                return List.of();
+            }
+            String text = TextFile.read(file);
+            saved = text;
+            return text.lines().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException e) {
+            LOG.error("peerstore {} cannot be read, its peers are not used: {}", file, e.toString());
+            return List.of();
+        }
+    }
+
+    /** Writes these lines, unless there are none or they are there already; a failure is logged. */
+    void write(List<String> lines) {
+        if (!lines.isEmpty()) {
+            replace(lines);
+        }
+    }
+
+    /** As {@link #write}, and no lines empty the file. */
+    void replace(List<String> lines) {
+        StringBuilder text = new StringBuilder();
+        lines.forEach(line -> text.append(line).append('\n'));
+        String now = text.toString();
+        if (now.equals(saved) || now.isEmpty() && saved == null) {
+            return;
+        }
+        try {
+            replace(now);
+            saved = now;
+        } catch (IOException e) {
+            LOG.warn("peerstore {} cannot be written: {}", file, e.toString());
+        }
+    }
+
+    private void replace(String text) throws IOException {
+        try {
+            DurableFiles.replace(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (IOException e) {
+            // a file that is mounted by itself, or whose folder is not ours, can only be written in place
+            if (!Files.isWritable(file)) {
+                throw e;
+            }
+            Files.writeString(file, text, StandardCharsets.UTF_8);
+        }
+    }
+}

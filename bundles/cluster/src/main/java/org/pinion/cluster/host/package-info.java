@@ -1,0 +1,22 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+/**
+ * Owns the libp2p host of the cluster network and its peerstore: opens the host, dials the known peers, and keeps the
+ * peerstore file. {@link org.pinion.cluster.host.ClusterHost} is a component of its own, so the host and the cluster
+ * service restart independently.
+ */
+@NullMarked
+package org.pinion.cluster.host;
+
+import org.jspecify.annotations.NullMarked;

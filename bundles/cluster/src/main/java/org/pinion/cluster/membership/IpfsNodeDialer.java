@@ -1,0 +1,127 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.membership;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.IpfsId;
+import org.pinion.spi.ipfsconnector.IpfsSwarm;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinRetries;
+import org.pinion.spi.pintracker.PinTracker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects this peer's IPFS node to those of the members, and dials one that is not connected again, less and less often:
+ * content comes from nodes that are connected. Called in the lane that it is given.
+ */
+final class IpfsNodeDialer {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    /** Rounds between two attempts, at most. */
+    private static final int LONGEST_PAUSE = 30;
+
+    private final Part<PinTracker> tracker;
+    private final Part<IpfsSwarm> swarm;
+    private final Executor lane;
+    private final Map<PeerId, Node> nodes = new HashMap<>();
+    /** Members whose node is not connected as far as is known, and how often it was dialled. */
+    private final Map<PeerId, Integer> unconnected = new HashMap<>();
+
+    private long round;
+
+    /** An IPFS node; its addresses have its id. */
+    private record Node(PeerId id, List<Multiaddr> addresses) {}
+
+    IpfsNodeDialer(LocalPeer peer, Executor lane) {
+        tracker = peer.part(PinTracker.class);
+        swarm = peer.part(IpfsSwarm.class);
+        this.lane = lane;
+    }
+
+    /** Whether a member's node is known. */
+    boolean knows(PeerId member) {
+        return nodes.containsKey(member);
+    }
+
+    /** The connection to a member ended. */
+    void forget(PeerId member) {
+        nodes.remove(member);
+        unconnected.remove(member);
+    }
+
+    /** Takes what a member says of its node; nothing when the node has not told it yet. */
+    void learn(PeerId member, @Nullable IpfsId told) {
+        PeerId id = told == null ? null : told.id();
+        if (told == null || id == null || told.addresses().isEmpty()) {
+            return;
+        }
+        Node node = new Node(id, dialable(id, told.addresses()));
+        nodes.put(member, node);
+        unconnected.put(member, 0);
+        dial(member, node);
+    }
+
+    /** This peer has another IPFS node, which knows nobody yet. */
+    void dialAll() {
+        nodes.forEach((member, node) -> {
+            unconnected.put(member, 0);
+            dial(member, node);
+        });
+    }
+
+    /** Called again and again: dials those whose turn it is. */
+    void redialDue() {
+        round++;
+        for (Map.Entry<PeerId, Integer> waiting : Map.copyOf(unconnected).entrySet()) {
+            Node node = nodes.get(waiting.getKey());
+            int tries = waiting.getValue();
+            if (node != null && tries > 0 && round % Math.min(tries, LONGEST_PAUSE) == 0) {
+                dial(waiting.getKey(), node);
+            }
+        }
+    }
+
+    /** The addresses of an IPFS node, each ending in its id. */
+    static List<Multiaddr> dialable(PeerId node, List<Multiaddr> addresses) {
+        return addresses.stream()
+                .map(address -> address.peerId().isPresent() ? address : address.withPeerId(node))
+                .toList();
+    }
+
+    private void dial(PeerId member, Node node) {
+        IpfsSwarm ours = swarm.now();
+        if (ours == null) {
+            return; // dialAll follows when there is one
+        }
+        ours.connect(node.addresses())
+                .thenCompose(tried -> ours.swarmPeers())
+                .whenComplete((connected, failure) -> lane.execute(() -> {
+                    if (failure == null && connected != null && connected.contains(node.id())) {
+                        unconnected.remove(member);
+                        if (this.tracker.now() instanceof PinRetries tracker) {
+                            tracker.nodeCame();
+                        }
+                    } else if (unconnected.computeIfPresent(member, (same, tries) -> tries + 1) != null) {
+                        LOG.debug("the IPFS node of {} is not connected yet", member, failure);
+                    }
+                }));
+    }
+}

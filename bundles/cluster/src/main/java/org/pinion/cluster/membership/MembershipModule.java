@@ -1,0 +1,101 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.membership;
+
+import java.util.function.BooleanSupplier;
+import org.osgi.framework.hooks.bundle.EventHook;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.heartbeat.HeartbeatModule;
+import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.exec.Lane;
+
+/** Assembles this package: the {@link Peers} and {@link PeerRemoval} services, and what follows a join or a removal. */
+public final class MembershipModule {
+    private static final int MAX_QUEUED = 64;
+
+    private final LocalPeer peer;
+    private final HeartbeatModule heartbeat;
+    private final Runnable recoverPins;
+    private final Lane lane;
+    private final SelfRemovalWatch selfRemoval;
+    private final RemovedPeers removedPeers;
+    private final PeerRemover remover;
+    private final PeersService peers;
+    private final SwarmConnector swarms;
+    private final MemberDiscovery introductions;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param recoverPins retries failed pins; called after this peer has joined a cluster
+     * @param shutdown ends the process; called when this peer has been removed
+     */
+    public MembershipModule(
+            LocalPeer peer,
+            HeartbeatModule heartbeat,
+            PlacementModule placement,
+            Runnable recoverPins,
+            Runnable shutdown) {
+        this.peer = peer;
+        this.heartbeat = heartbeat;
+        this.recoverPins = recoverPins;
+        lane = peer.executors().lane("cluster.members", MAX_QUEUED);
+        selfRemoval = new SelfRemovalWatch(peer, lane, shutdown);
+        removedPeers = new RemovedPeers(peer, lane);
+        remover = new PeerRemover(peer, placement, removedPeers::forget);
+        peers = new PeersService(peer, heartbeat.node(), remover, this::joined);
+        swarms = new SwarmConnector(peer, peers);
+        introductions = new MemberDiscovery(peer, peers, heartbeat);
+    }
+
+    /** {@code wasReady} says whether this peer has ever been ready; one that never was does not leave on shutdown. */
+    public void register(Registrations services, BooleanSupplier wasReady) {
+        services.add(Peers.class, peers);
+        services.add(PeerRemoval.class, remover);
+        services.add(EventHook.class, new LeaveOnShutdown(peer, remover, wasReady));
+    }
+
+    public void start() {
+        introductions.start();
+    }
+
+    public void peerReady() {
+        selfRemoval.checkNow();
+        swarms.start();
+        removedPeers.start();
+    }
+
+    public void partsChanged() {
+        introductions.partsChanged();
+        selfRemoval.partsChanged();
+    }
+
+    private void joined(PeerId other) {
+        heartbeat.assumeAlive(other);
+        heartbeat.publishAllNow();
+        recoverPins.run();
+        swarms.joined();
+    }
+
+    public void close() {
+        introductions.close();
+        swarms.close();
+        remover.close();
+        lane.close();
+    }
+}

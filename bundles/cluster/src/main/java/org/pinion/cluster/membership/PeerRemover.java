@@ -1,0 +1,375 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.membership;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.BlockingWaits;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.RpcFailures;
+import org.pinion.cluster.pinning.PinRules;
+import org.pinion.cluster.placement.Drain;
+import org.pinion.cluster.placement.DrainPass;
+import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.cluster.PinsetImport.Progress;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.Membership;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.RetainedCopies;
+import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.rpc.RpcException;
+import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.spi.state.PinState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes peers: drains a live one, ends its membership, and allocates what is left of its pins to others. */
+final class PeerRemover implements PeerRemoval {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CATCH_UP = Duration.ofSeconds(10);
+    private static final Duration CATCH_UP_POLL = Duration.ofMillis(100);
+    private static final Duration STREAM_IDLE = Duration.ofMinutes(2);
+    private static final int MAX_QUEUED = 64;
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Workers workers;
+    private final Part<ClusterConfig> config;
+    private final Part<Consensus> consensus;
+    private final Part<Membership> membership;
+    private final Part<Quorum> quorum;
+    private final Part<TrustPolicy> trust;
+    private final Part<PinState> state;
+    private final Part<PinTracker> tracker;
+    private final Part<RpcClient> rpc;
+    private final PlacementModule placement;
+    private final Consumer<PeerId> forget;
+    private final Lane timers;
+    private volatile boolean closed;
+
+    /** {@code forget} takes a peer out of the peerstore. */
+    PeerRemover(LocalPeer peer, PlacementModule placement, Consumer<PeerId> forget) {
+        self = peer.id();
+        executors = peer.executors();
+        workers = peer.workers();
+        config = peer.part(ClusterConfig.class);
+        consensus = peer.part(Consensus.class);
+        membership = peer.part(Membership.class);
+        quorum = peer.part(Quorum.class);
+        trust = peer.part(TrustPolicy.class);
+        state = peer.part(PinState.class);
+        tracker = peer.part(PinTracker.class);
+        rpc = peer.part(RpcClient.class);
+        this.placement = placement;
+        this.forget = forget;
+        timers = executors.lane("cluster.removals", MAX_QUEUED);
+    }
+
+    @Override
+    public Cursor<Progress> start(PeerId peer, boolean force) {
+        return new Removal(peer, force);
+    }
+
+    /**
+     * Runs a removal to its end. Blocks.
+     *
+     * @param limit how long the drain may take; null = as long as it makes progress
+     */
+    void remove(PeerId peer, @Nullable Duration limit) {
+        long began = executors.nanoTime();
+        try (Cursor<Progress> removal = start(peer, false)) {
+            for (Progress some = removal.next(); some != null; some = removal.next()) {
+                if (limit != null && !some.done() && executors.nanoTime() - began > limit.toNanos()) {
+                    throw new ClusterException(
+                            ErrorCode.TIMEOUT,
+                            peer + " is still a member: its drain took longer than " + limit.toSeconds()
+                                    + " s. Start it again and remove it with \"ipfs-cluster-ctl peers rm\", which has no limit");
+                }
+            }
+        }
+    }
+
+    /** Stops the removals in progress. */
+    void close() {
+        closed = true;
+        timers.close();
+    }
+
+    private boolean isReachable(PeerId peer) {
+        if (peer.equals(self)) {
+            return true;
+        }
+        RpcClient client = rpc.get();
+        try {
+            BlockingWaits.await(
+                    client.call(peer, RpcMethods.CLUSTER_VERSION, null, PROBE_TIMEOUT), PROBE_TIMEOUT.multipliedBy(2));
+            return true;
+        } catch (ClusterException e) {
+            LOG.info("{} is unreachable and cannot be drained: {}", peer, e.getMessage());
+            return false;
+        }
+    }
+
+    /** Peers of IPFS Cluster retain nothing, and a peer that does not trust this one cannot be asked. */
+    private Cursor<Cid> retainedBy(PeerId peer) {
+        if (peer.equals(self)) {
+            return RetainedCopies.of(tracker.get());
+        }
+        Cursor<Cid> stream = rpc.get().stream(peer, RpcMethods.TRACKER_RETAINED, Cursor.empty(), STREAM_IDLE);
+        return new Cursor<>() {
+            @Override
+            public @Nullable Cid next() {
+                try {
+                    return stream.next();
+                } catch (RpcException e) {
+                    if (RpcFailures.isUnknownMethod(e) || RpcFailures.isUnauthorized(e)) {
+                        return null;
+                    }
+                    throw e;
+                }
+            }
+
+            @Override
+            public void close() {
+                stream.close();
+            }
+        };
+    }
+
+    /** Waits until this peer's pin set has every acknowledged write, or a drain would overlook the latest pins. */
+    private void catchUp() {
+        Quorum members = quorum.now();
+        if (members == null) {
+            return;
+        }
+        List<QuorumState.Member> all = BlockingWaits.awaitWrite(members.state()).members();
+        long newest = all.stream().mapToLong(QuorumState.Member::applied).max().orElse(-1);
+        long began = executors.nanoTime();
+        while (all.stream().anyMatch(member -> member.peer().equals(self) && member.applied() < newest)) {
+            if (executors.nanoTime() - began > CATCH_UP.toNanos()) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "the pin set of this peer is still behind after " + CATCH_UP.toSeconds()
+                                + " s; run the removal at the leader");
+            }
+            pause(CATCH_UP_POLL);
+            all = BlockingWaits.awaitWrite(members.state()).members();
+        }
+    }
+
+    private void pause(Duration time) {
+        CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
+        timers.schedule(time, () -> over.complete(null));
+        BlockingWaits.await(over, time.plus(PROBE_TIMEOUT));
+    }
+
+    /** One removal, as a sequence of steps between which progress is reported. For one thread. */
+    private final class Removal implements Cursor<Progress> {
+        private final PeerId peer;
+        private final boolean force;
+        /** Under CRDT there is no membership to end: the peer can be drained, and then has to be stopped. */
+        private final boolean hasMembers = quorum.now() != null;
+
+        private @Nullable Runnable step = this::begin;
+        private Progress progress = new Progress(0, 0, 0, false);
+        private @Nullable Drain drain;
+        private @Nullable DrainPass lastPass;
+        private @Nullable ClusterException refusal;
+        private boolean reachable;
+
+        Removal(PeerId peer, boolean force) {
+            this.peer = peer;
+            this.force = force;
+        }
+
+        @Override
+        public @Nullable Progress next() {
+            if (step == null) {
+                if (refusal != null) {
+                    throw refusal;
+                }
+                return null;
+            }
+            long began = executors.nanoTime();
+            for (Runnable now = step; now != null; now = step) {
+                if (closed) {
+                    throw new ClusterException(
+                            ErrorCode.UNAVAILABLE, "this peer is stopping; run the removal again at another one");
+                }
+                if (executors.nanoTime() - began >= REPORT_INTERVAL.toNanos()) {
+                    return progress;
+                }
+                now.run();
+            }
+            if (refusal != null && progress.moved() + progress.underReplicated() == 0) {
+                throw refusal;
+            }
+            return new Progress(progress.moved(), 0, progress.underReplicated(), refusal == null);
+        }
+
+        private void begin() {
+            TrustPolicy policy = trust.get();
+            List<PeerId> others = consensus.get().peers().stream()
+                    .filter(member -> !member.equals(peer))
+                    .sorted(Comparator.comparing((PeerId member) -> !member.equals(self))
+                            .thenComparing(member -> !policy.isTrusted(member)))
+                    .toList();
+            if (!hasMembers) {
+                // The refusal of the consensus must not pass for the end of a drain that never ran.
+                PinRules.checkWritable(config.get().settings());
+                if (others.isEmpty() && state.get().size() > 0) {
+                    throw new ClusterException(
+                            ErrorCode.NOT_ENOUGH_PEERS,
+                            "the consensus cannot remove peers, and the pins of " + peer
+                                    + " were not moved: no other peer is online");
+                }
+            }
+            if (others.isEmpty()) {
+                endMembership();
+                step = null;
+                return;
+            }
+            DrainPass.Context context = new DrainPass.Context(
+                    peer, others, state.get(), placement.allocator(), placement.mover(), executors.clock());
+            reachable = isReachable(peer);
+            if (reachable && !force) {
+                catchUp();
+                Drain started =
+                        new Drain(context, () -> retainedBy(peer), PeerRemover.this::catchUp, executors::nanoTime);
+                drain = started;
+                step = () -> drain(started, context);
+            } else {
+                step = () -> remove(context);
+            }
+        }
+
+        private void drain(Drain running, DrainPass.Context context) {
+            Duration wait = running.advance();
+            progress = running.progress();
+            if (running.isDrained()) {
+                step = () -> remove(context);
+            } else if (!wait.isZero()) {
+                pause(wait.compareTo(REPORT_INTERVAL) < 0 ? wait : REPORT_INTERVAL);
+            }
+        }
+
+        /** The last pass follows the removal, to catch pins allocated until then; a peer that removes itself cannot wait. */
+        private void remove(DrainPass.Context context) {
+            if (!peer.equals(self)) {
+                endMembership();
+            }
+            boolean gone = force || (peer.equals(self) ? hasMembers : refusal == null);
+            DrainPass pass = new DrainPass(
+                    context,
+                    gone ? DrainPass.Mode.DROP : DrainPass.Mode.REALLOCATE,
+                    drain == null ? Instant.MIN : Instant.MAX,
+                    Cursor.empty());
+            lastPass = pass;
+            Progress before = progress;
+            step = () -> reallocate(pass, before);
+        }
+
+        private void reallocate(DrainPass pass, Progress before) {
+            boolean more = pass.advance();
+            progress = new Progress(
+                    before.moved() + pass.allocated(),
+                    0,
+                    before.underReplicated() + pass.count(DrainPass.Outcome.UNDER_REPLICATED),
+                    false);
+            if (more) {
+                return;
+            }
+            if (peer.equals(self)) {
+                endMembership();
+            }
+            if (progress.underReplicated() > 0) {
+                LOG.warn(
+                        "without {}, {} pins have fewer complete copies than replication_factor_min",
+                        peer,
+                        progress.underReplicated());
+            }
+            step = null;
+        }
+
+        private void endMembership() {
+            try {
+                BlockingWaits.awaitWrite(membership.get().removePeer(peer));
+            } catch (ClusterException e) {
+                if (hasMembers) {
+                    throw e;
+                }
+                refusal = e;
+            }
+            if (!peer.equals(self) && (refusal == null || !reachable)) {
+                forget.accept(peer);
+            }
+        }
+
+        @Override
+        public void close() {
+            boolean interrupted = step != null;
+            step = null;
+            if (drain != null) {
+                drain.close();
+            }
+            DrainPass pass = lastPass;
+            lastPass = null;
+            if (pass != null && interrupted && !peer.equals(self)) {
+                finishInBackground(pass);
+            } else if (pass != null) {
+                pass.close();
+            }
+        }
+
+        /** The peer is gone already, so nobody has a reason to run the removal again. */
+        private void finishInBackground(DrainPass pass) {
+            workers.call("too many calls at once", () -> {
+                        while (!closed && pass.advance()) {
+                            // each call does a batch
+                        }
+                        return null;
+                    })
+                    .whenComplete((done, failure) -> {
+                        pass.close();
+                        if (failure != null) {
+                            LOG.warn(
+                                    "pins are still allocated to {}; remove it again: {}",
+                                    peer,
+                                    ClusterException.of(failure).getMessage());
+                        }
+                    });
+        }
+    }
+}

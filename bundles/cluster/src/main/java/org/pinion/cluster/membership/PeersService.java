@@ -1,0 +1,293 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.membership;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.NonBlockingCalls;
+import org.pinion.cluster.common.RpcFailures;
+import org.pinion.cluster.heartbeat.IpfsIdCache;
+import org.pinion.cluster.heartbeat.PeerDirectory;
+import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.cluster.host.RoutedHost;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.Peerstore;
+import org.pinion.libp2p.api.Routing;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ConnectGraph;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.IpfsId;
+import org.pinion.spi.PeerInfo;
+import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.Membership;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.rpc.RpcMethods;
+
+/** The members: who they are, how they come and go. */
+final class PeersService implements Peers {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
+
+    private final LocalPeer local;
+    private final PeerId self;
+    private final Part<ClusterConfig> config;
+    private final Part<Host> host;
+    private final Part<Routing> routing;
+    private final Part<RpcClient> rpc;
+    private final Part<Consensus> consensus;
+    private final Part<Membership> membership;
+    private final NonBlockingCalls calls;
+    private final PeerDirectory directory;
+    private final IpfsIdCache node;
+    private final Consumer<PeerId> joined;
+    private final PeerRemover remover;
+    private final SettingsComparison comparison;
+
+    /** {@code joined} is called with the peer through which this one has joined a cluster. */
+    PeersService(LocalPeer peer, IpfsIdCache node, PeerRemover remover, Consumer<PeerId> joined) {
+        local = peer;
+        self = peer.id();
+        config = peer.part(ClusterConfig.class);
+        host = peer.host();
+        routing = peer.routing();
+        rpc = peer.part(RpcClient.class);
+        consensus = peer.part(Consensus.class);
+        membership = peer.part(Membership.class);
+        calls = new NonBlockingCalls(peer, config, host);
+        directory = new PeerDirectory(peer);
+        this.node = node;
+        this.joined = joined;
+        this.remover = remover;
+        comparison = new SettingsComparison(peer);
+    }
+
+    @Override
+    public CompletionStage<PeerInfo> id() {
+        return calls.call(() -> CompletableFuture.completedFuture(self(host.get())));
+    }
+
+    private PeerInfo self(Host host) {
+        Consensus consensus = this.consensus.now();
+        List<PeerId> members = consensus == null ? List.of(self) : consensus.peers();
+        List<Multiaddr> others = new ArrayList<>();
+        for (PeerId member : members) {
+            if (!member.equals(self)) {
+                host.peerstore().addresses(member).forEach(address -> others.add(address.withPeerId(member)));
+            }
+        }
+        List<Multiaddr> addresses = host.addresses().stream()
+                .map(address -> address.withPeerId(self))
+                .toList();
+        return new PeerInfo(
+                self,
+                addresses,
+                members,
+                others,
+                Versions.FULL,
+                "",
+                Versions.RPC_PROTOCOL,
+                "",
+                node.current(),
+                config.get().settings().peername(),
+                directory.problems(self),
+                directory.reachability(self));
+    }
+
+    @Override
+    public Cursor<PeerInfo> list() {
+        Map<PeerId, CompletableFuture<@Nullable PeerInfo>> answers = new LinkedHashMap<>();
+        for (PeerId member : this.consensus.get().peers()) {
+            answers.put(member, ask(member));
+        }
+        // no members, they cannot be: but who looks for a missing peer looks here first
+        if (this.host.now() instanceof RoutedHost routed) {
+            routed.secretMismatches()
+                    .forEach((stranger, reason) -> answers.putIfAbsent(
+                            stranger, CompletableFuture.completedFuture(PeerInfo.failed(stranger, reason))));
+        }
+        return new Answers(answers.values().iterator());
+    }
+
+    /** A member's identity; null if it does not let us ask. */
+    private CompletableFuture<@Nullable PeerInfo> ask(PeerId member) {
+        CompletionStage<@Nullable PeerInfo> answer = member.equals(self)
+                ? id()
+                : rpc.call(client -> client.call(member, RpcMethods.CLUSTER_ID, null, CALL_TIMEOUT));
+        return answer.handle((info, failure) -> {
+                    if (failure == null) {
+                        return info == null
+                                ? PeerInfo.failed(member, "empty answer")
+                                : info.withProblems(directory.problems(member))
+                                        .withReachability(directory.reachability(member));
+                    }
+                    ClusterException cause = ClusterException.of(failure);
+                    return RpcFailures.isUnauthorized(cause)
+                            ? null
+                            : PeerInfo.failed(member, String.valueOf(cause.getMessage()));
+                })
+                .toCompletableFuture();
+    }
+
+    /** Answers in the order of the members; each call has its own time limit. */
+    private record Answers(Iterator<CompletableFuture<@Nullable PeerInfo>> waiting) implements Cursor<PeerInfo> {
+        @Override
+        public @Nullable PeerInfo next() {
+            while (waiting.hasNext()) {
+                PeerInfo info = waiting.next().join();
+                if (info != null) {
+                    return info;
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public void close() {
+            waiting.forEachRemaining(call -> call.cancel(true));
+        }
+    }
+
+    @Override
+    public CompletionStage<List<SettingDifference>> compareSettings(PeerId peer) {
+        return comparison.with(peer);
+    }
+
+    @Override
+    public CompletionStage<PeerInfo> add(PeerId peer) {
+        return calls.call(() -> {
+            Membership membership = this.membership.now();
+            CompletionStage<Void> added =
+                    membership == null ? CompletableFuture.completedFuture(null) : membership.addPeer(peer);
+            if (peer.equals(self)) {
+                return added.thenCompose(done -> id());
+            }
+            return added.thenCompose(
+                            done -> rpc.call(client -> client.call(peer, RpcMethods.CLUSTER_ID, null, CALL_TIMEOUT)))
+                    .thenApply(this::withSelfAsMember);
+        });
+    }
+
+    private PeerInfo withSelfAsMember(@Nullable PeerInfo info) {
+        if (info == null) {
+            throw new ClusterException(ErrorCode.INTERNAL, "the new peer gave an empty answer");
+        }
+        if (info.clusterPeers().contains(self)) {
+            return info;
+        }
+        List<PeerId> members = new ArrayList<>(info.clusterPeers());
+        members.add(self);
+        return new PeerInfo(
+                info.id(),
+                info.addresses(),
+                members,
+                info.clusterPeerAddresses(),
+                info.version(),
+                info.commit(),
+                info.rpcProtocol(),
+                info.error(),
+                info.ipfs(),
+                info.peername());
+    }
+
+    @Override
+    public CompletionStage<Void> remove(PeerId peer) {
+        return local.workers().call("too many calls at once", () -> {
+            remover.remove(peer, null);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> join(Multiaddr address) {
+        return calls.call(() -> {
+            if (address.peerId().isEmpty() && address.has("dnsaddr")) {
+                return host.call(network -> network.resolve(address)).thenCompose(found -> joinOneOf(address, found));
+            }
+            PeerId peer = address.peerId()
+                    .orElseThrow(() -> new ClusterException(
+                            ErrorCode.BAD_REQUEST,
+                            "address to join must end in /p2p/<peer id>, or be a /dnsaddr name that leads to such: "
+                                    + address));
+            return join(peer, List.of(address.withoutPeerId()));
+        });
+    }
+
+    /** Tries the peers behind a name one after another. */
+    private CompletionStage<Void> joinOneOf(Multiaddr name, List<Multiaddr> found) {
+        Map<PeerId, List<Multiaddr>> peers = new LinkedHashMap<>();
+        found.forEach(address -> address.peerId()
+                .ifPresent(peer ->
+                        peers.computeIfAbsent(peer, key -> new ArrayList<>()).add(address.withoutPeerId())));
+        boolean onlyUs = peers.remove(self) != null && peers.isEmpty();
+        if (onlyUs) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletionStage<Void> joined = CompletableFuture.failedFuture(
+                new ClusterException(ErrorCode.NOT_FOUND, name + " leads to no address that ends in /p2p/<peer id>"));
+        for (Map.Entry<PeerId, List<Multiaddr>> peer : peers.entrySet()) {
+            joined = joined.exceptionallyCompose(failure -> join(peer.getKey(), peer.getValue()));
+        }
+        return joined;
+    }
+
+    private CompletionStage<Void> join(PeerId peer, List<Multiaddr> addresses) {
+        if (peer.equals(self)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return host.call(network -> {
+                    network.peerstore().addAddresses(peer, addresses, Peerstore.PERMANENT);
+                    return network.connect(peer, addresses);
+                })
+                .thenCompose(connected ->
+                        rpc.call(client -> client.call(peer, RpcMethods.CLUSTER_PEER_ADD, self, CALL_TIMEOUT)))
+                .thenApply(added -> {
+                    joined.accept(peer);
+                    Routing routing = this.routing.now();
+                    if (routing != null) {
+                        routing.refresh();
+                    }
+                    return null;
+                });
+    }
+
+    @Override
+    public CompletionStage<ConnectGraph> graph() {
+        return new ConnectGraphBuilder(local, this).draw();
+    }
+
+    @Override
+    public CompletionStage<IpfsId> ipfsId(PeerId peer) {
+        if (peer.equals(self)) {
+            return CompletableFuture.completedFuture(node.current());
+        }
+        PingValue ping = directory.lastPing(peer);
+        return CompletableFuture.completedFuture(new IpfsId(ping.ipfsId(), ping.ipfsAddresses(), ""));
+    }
+}

@@ -1,0 +1,172 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.NonBlockingCalls;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.placement.PinAllocator;
+import org.pinion.cluster.placement.PinMover;
+import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
+import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsSwarm;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+
+/** The pin and unpin flows. */
+public final class PinsetService implements Pinset {
+    private final Executors executors;
+    private final Part<ClusterConfig> config;
+    private final Part<PinState> state;
+    private final Part<IpfsSwarm> swarm;
+    private final NonBlockingCalls calls;
+    private final ShardedPins shards;
+    private final PinsetWriter writer;
+    private final PinAllocator allocator;
+    private final PinMover mover;
+
+    public PinsetService(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
+        executors = peer.executors();
+        config = peer.part(ClusterConfig.class);
+        state = peer.part(PinState.class);
+        swarm = peer.part(IpfsSwarm.class);
+        calls = new NonBlockingCalls(
+                peer, config, state, peer.part(Consensus.class), peer.part(Monitor.class), peer.part(Allocator.class));
+        shards = new ShardedPins(peer);
+        this.writer = writer;
+        allocator = placement.allocator();
+        mover = placement.mover();
+    }
+
+    @Override
+    public CompletionStage<Pin> pin(Pin pin) {
+        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
+            PinRules.checkWritable(config.get().settings());
+            Cid source = pin.options().pinUpdate();
+            Pin existing = state.get().get(pin.cid()).orElse(null);
+            if (source == null || source.equals(pin.cid())) {
+                return pin(pin, existing);
+            }
+            Pin updated = PinRules.update(stored(source), pin.cid(), pin.options(), now());
+            PinRules.checkStaysRecursive(updated, existing);
+            return mover.write(updated, existing);
+        });
+    }
+
+    private CompletionStage<Pin> pin(Pin pin, @Nullable Pin existing) {
+        ClusterSettings settings = config.get().settings();
+        Pin prepared = PinRules.prepare(pin, existing, settings, now());
+        if (prepared.type() == PinType.META || !prepared.allocations().isEmpty() || prepared.isEverywhere()) {
+            return mover.write(prepared, existing);
+        }
+        return mover.write(allocator.allocate(prepared, existing, Set.of(), settings), existing);
+    }
+
+    @Override
+    public CompletionStage<Pin> pinPath(String path, PinOptions options) {
+        return calls.call(() -> {
+            PinRules.checkWritable(config.get().settings());
+            return resolve(path).thenCompose(cid -> pin(Pin.of(cid, options)));
+        });
+    }
+
+    @Override
+    public CompletionStage<Pin> unpinPath(String path) {
+        return calls.call(() -> {
+            PinRules.checkWritable(config.get().settings());
+            return resolve(path).thenCompose(this::unpin);
+        });
+    }
+
+    private CompletionStage<Cid> resolve(String path) {
+        Optional<Cid> known = IpfsPath.cid(path);
+        return known.isPresent()
+                ? CompletableFuture.completedFuture(known.get())
+                : swarm.call(node -> node.resolve(IpfsPath.withNamespace(path)));
+    }
+
+    @Override
+    public CompletionStage<Pin> unpin(Cid cid) {
+        return calls.call(() -> {
+            PinRules.checkWritable(config.get().settings());
+            Pin pin = stored(cid);
+            return switch (pin.type()) {
+                case DATA, BAD -> writer.logUnpin(pin);
+                case SHARD -> throw PinRules.refused("cannot unpin a shard directly. Unpin content root CID instead");
+                case CLUSTER_DAG ->
+                    throw PinRules.refused("cannot unpin a Cluster DAG directly. Unpin content root CID instead");
+                case META -> shards.unpin(pin);
+            };
+        });
+    }
+
+    /** The parts of sharded content. */
+    ShardedPins shards() {
+        return shards;
+    }
+
+    private Pin stored(Cid cid) {
+        return state.get().get(cid).orElseThrow(PinRules::notPinned);
+    }
+
+    @Override
+    public Optional<Pin> get(Cid cid) {
+        return state.get().get(cid);
+    }
+
+    @Override
+    public Cursor<Pin> list(@Nullable Cid after) {
+        return state.get().list(after);
+    }
+
+    @Override
+    public CompletionStage<List<PeerId>> allocateBlocks(Pin pin) {
+        return calls.call(() -> {
+            ClusterSettings settings = config.get().settings();
+            PinRules.checkWritable(settings);
+            // the CID is that of some block: its own pin, if there is one, is not what is being added
+            Pin prepared = PinRules.prepare(pin, null, settings, now());
+            List<PeerId> peers = prepared.isEverywhere()
+                    ? allocator.everywhere()
+                    : allocator
+                            .allocate(prepared, null, Set.of(), settings)
+                            .pin()
+                            .allocations();
+            return CompletableFuture.completedFuture(peers);
+        });
+    }
+
+    private Instant now() {
+        return executors.clock().instant();
+    }
+}

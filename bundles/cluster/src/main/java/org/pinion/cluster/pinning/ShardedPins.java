@@ -1,0 +1,289 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.BlockingWaits;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of sharded content. Content that begins alike has its first shards in common, so a shard goes only when every
+ * cluster DAG could be read and no other one lists it. What could not be found out keeps its shards, which are looked at
+ * again later. One removal at a time.
+ */
+public final class ShardedPins {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    private static final Duration READ = Duration.ofSeconds(10);
+    private static final Duration READ_OWN = Duration.ofMinutes(2);
+    private static final int READS_AT_ONCE = 8;
+    private static final int MAX_CALLS = 1024;
+    private static final int KEPT_AT_ONCE = 10_000;
+    /** Shards are pinned before the DAG that lists them: newer ones may belong to an add that is under way. */
+    private static final Duration ADDING = Duration.ofMinutes(10);
+
+    private static final byte[] KEPT = "cluster/kept/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] KEPT_END = "cluster/kept0".getBytes(StandardCharsets.US_ASCII);
+
+    private final Executors executors;
+    private final Part<ClusterConfig> config;
+    private final Part<Consensus> consensus;
+    private final Part<PinState> state;
+    private final Part<IpfsBlocks> blocks;
+    private final Part<Datastore> datastore;
+    private final Workers workers;
+
+    public ShardedPins(LocalPeer peer) {
+        executors = peer.executors();
+        config = peer.part(ClusterConfig.class);
+        consensus = peer.part(Consensus.class);
+        state = peer.part(PinState.class);
+        blocks = peer.part(IpfsBlocks.class);
+        datastore = peer.part(Datastore.class);
+        workers = executors.workers("cluster.shards", 1, MAX_CALLS);
+    }
+
+    /**
+     * Which shards nobody else has.
+     *
+     * @param free known to be free
+     * @param unread a cluster DAG that could not be read, so that nothing is known to be free; null = none
+     */
+    private record Usage(Set<Cid> free, @Nullable Cid unread) {}
+
+    /** The shards of sharded content that are in the pin set, its cluster DAG and, last, the meta pin itself. */
+    public CompletionStage<List<Pin>> all(Pin meta) {
+        Cid reference = meta.reference();
+        if (reference == null) {
+            throw PinRules.refused("metaPin.Reference is unset");
+        }
+        PinState state = this.state.get();
+        Pin dag = state.get(reference)
+                .orElseThrow(() -> PinRules.refused(
+                        "could not get clusterDAG pin from state. Malformed pin?: " + PinRules.NOT_PINNED));
+        return blocks.get().getBlock(reference).handle((block, failure) -> {
+            if (failure != null) {
+                throw PinRules.refused("error reading clusterDAG block from ipfs: "
+                        + ClusterException.of(failure).getMessage());
+            }
+            List<Pin> all = new ArrayList<>();
+            try {
+                DagLinks.of(reference, block).forEach(shard -> state.get(shard).ifPresent(all::add));
+            } catch (IllegalArgumentException e) {
+                throw PinRules.refused("error parsing clusterDAG block: " + e.getMessage());
+            }
+            all.add(dag);
+            all.add(meta);
+            return all;
+        });
+    }
+
+    /** Unpins sharded content; completes with its meta pin. */
+    CompletionStage<Pin> unpin(Pin meta) {
+        return workers.call("too many calls at once", () -> unpinNow(meta));
+    }
+
+    private Pin unpinNow(Pin meta) {
+        List<Pin> all = BlockingWaits.await(all(meta), READ_OWN);
+        List<Pin> shards = all.subList(0, all.size() - 2);
+        Pin dag = all.get(all.size() - 2);
+        Usage look = findUnused(shards, dag.cid());
+        List<Pin> free = new ArrayList<>();
+        List<Cid> kept = new ArrayList<>();
+        for (Pin shard : shards) {
+            boolean unknown = look.unread != null || isBeingAdded(shard, dag.timestamp());
+            if (unknown) {
+                kept.add(shard.cid());
+            } else if (look.free.contains(shard.cid())) {
+                free.add(shard);
+            }
+        }
+        if (!kept.isEmpty()) {
+            remember(kept);
+            LOG.warn(
+                    "{} of {} shards of {} stay pinned for now: {}; they are looked at again every state_sync_interval",
+                    kept.size(),
+                    shards.size(),
+                    meta.cid(),
+                    look.unread == null
+                            ? "other content that has them may be on its way"
+                            : "other content may have them, but cluster DAG " + look.unread + " cannot be read");
+        }
+        // the meta pin goes last, so that a failure can be tried again
+        free.forEach(this::unpinAndWait);
+        unpinAndWait(dag);
+        unpinAndWait(meta);
+        return meta;
+    }
+
+    private void unpinAndWait(Pin gone) {
+        BlockingWaits.awaitWrite(consensus.get().logUnpin(gone));
+    }
+
+    /** Whether a shard was pinned again after the DAG that is known to list it, and not long ago. */
+    private boolean isBeingAdded(Pin shard, @Nullable Instant listed) {
+        Instant pinned = shard.timestamp();
+        return pinned != null
+                && (listed == null || pinned.isAfter(listed))
+                && pinned.isAfter(executors.clock().instant().minus(ADDING));
+    }
+
+    /** Reads the cluster DAGs of all other content, a few at a time, until one fails or nothing is left to find out. */
+    private Usage findUnused(List<Pin> shards, @Nullable Cid own) {
+        Set<Cid> free = new HashSet<>();
+        shards.forEach(shard -> free.add(shard.cid()));
+        ArrayDeque<DagRead> ahead = new ArrayDeque<>();
+        try (Cursor<Pin> pins = this.state.get().list(null)) {
+            for (Pin pin = pins.next(); !free.isEmpty(); pin = pin == null ? null : pins.next()) {
+                if (pin == null || ahead.size() == READS_AT_ONCE) {
+                    DagRead first = ahead.poll();
+                    if (first == null) {
+                        break;
+                    }
+                    List<Cid> links = first.links();
+                    if (links == null) {
+                        return new Usage(Set.of(), first.dag);
+                    }
+                    links.forEach(free::remove);
+                }
+                if (pin != null
+                        && pin.type() == PinType.CLUSTER_DAG
+                        && (own == null || !pin.cid().equals(own))) {
+                    ahead.add(new DagRead(pin.cid(), blocks.get().getBlock(pin.cid())));
+                }
+            }
+        } finally {
+            ahead.forEach(reading -> reading.block.toCompletableFuture().cancel(true));
+        }
+        return new Usage(free, null);
+    }
+
+    /** A cluster DAG on its way from the IPFS node. */
+    private record DagRead(Cid dag, CompletionStage<byte[]> block) {
+        @Nullable
+        List<Cid> links() {
+            try {
+                return DagLinks.of(dag, BlockingWaits.await(block, READ));
+            } catch (ClusterException | IllegalArgumentException e) {
+                LOG.debug("cluster DAG {} cannot be read", dag, e);
+                block.toCompletableFuture().cancel(true);
+                return null;
+            }
+        }
+    }
+
+    private void remember(List<Cid> shards) {
+        Datastore store = datastore.now();
+        if (store == null) {
+            return;
+        }
+        WriteBatch batch = new WriteBatch();
+        shards.forEach(shard -> batch.put(Space.META, key(shard), new byte[0]));
+        try {
+            store.write(batch, Durability.SYNC);
+        } catch (ClusterException full) {
+            // who unpins to make room is not stopped by that
+            LOG.warn("shards that stay cannot be noted and are never looked at again: {}", full.getMessage());
+        }
+    }
+
+    private static byte[] key(Cid shard) {
+        byte[] cid = shard.bytes();
+        byte[] key = Arrays.copyOf(KEPT, KEPT.length + cid.length);
+        System.arraycopy(cid, 0, key, KEPT.length, cid.length);
+        return key;
+    }
+
+    /** Looks again at the shards that stayed because not everything could be read. */
+    void releaseRetained() {
+        workers.call("too many calls at once", () -> {
+                    releaseRetainedNow();
+                    return true;
+                })
+                .exceptionally(failure -> {
+                    LOG.debug("kept shards are looked at later", failure);
+                    return false;
+                });
+    }
+
+    private void releaseRetainedNow() {
+        Datastore store = datastore.now();
+        if (store == null || config.get().settings().followerMode()) {
+            return;
+        }
+        WriteBatch done = new WriteBatch();
+        List<Pin> shards = new ArrayList<>();
+        try (Cursor<Row> rows = store.scan(Space.META, KEPT, KEPT_END)) {
+            for (Row row = rows.next(); row != null && shards.size() < KEPT_AT_ONCE; row = rows.next()) {
+                byte[] key = row.key();
+                Cid cid = Cid.ofBytes(Arrays.copyOfRange(key, KEPT.length, key.length));
+                Pin pin = this.state.get().get(cid).orElse(null);
+                if (pin == null || pin.type() != PinType.SHARD) {
+                    done.delete(Space.META, key);
+                } else if (!isBeingAdded(pin, null)) {
+                    shards.add(pin);
+                }
+            }
+        }
+        Usage look = shards.isEmpty() ? new Usage(Set.of(), null) : findUnused(shards, null);
+        if (look.unread == null) {
+            for (Pin shard : shards) {
+                if (look.free.contains(shard.cid())) {
+                    unpinAndWait(shard);
+                }
+                // one that others have goes with them
+                done.delete(Space.META, key(shard.cid()));
+            }
+            if (!look.free.isEmpty()) {
+                LOG.info("{} shards that had stayed pinned are free", look.free.size());
+            }
+        }
+        if (!done.isEmpty()) {
+            store.write(done, Durability.LATER);
+        }
+    }
+
+    void close() {
+        workers.close();
+    }
+}

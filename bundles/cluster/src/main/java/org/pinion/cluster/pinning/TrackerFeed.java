@@ -1,0 +1,195 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.UnpinHolds;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives pin trackers their pins: first the whole pin set, in steps as they work it off, and every change from the start on.
+ * A tracker that is a {@link PinsetListener} itself hears of changes there, and reads the pin set when it wants to.
+ */
+@Component(name = "org.pinion.cluster.feed", service = PinsetListener.class, immediate = true)
+public final class TrackerFeed implements PinsetListener {
+    static final int STEP = 1024;
+    /** So many pins may wait in a tracker before it gets more of the pin set. */
+    static final long MAX_BACKLOG = 4096;
+
+    static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int MAX_TASKS = 256;
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+
+    private final Lane lane;
+    private final List<Subscriber> trackers = new CopyOnWriteArrayList<>();
+    private final Parts parts;
+    private final Part<PinState> state;
+    private final Part<Datastore> store;
+
+    /** A tracker that is fed. What it gets of the pin set and of changes must not cross: its lock is held for each pin. */
+    private static final class Subscriber {
+        private final PinTracker tracker;
+        private boolean failed;
+
+        Subscriber(PinTracker tracker) {
+            this.tracker = tracker;
+        }
+
+        synchronized void deliver(Consumer<PinTracker> change) {
+            try {
+                change.accept(tracker);
+            } catch (RuntimeException e) {
+                if (!failed) {
+                    failed = true;
+                    LOG.error(
+                            "{} fails on pins, the first time with",
+                            tracker.getClass().getName(),
+                            e);
+                }
+            }
+        }
+
+        /** Read again with the lock held: what was removed since the list began must not come back. */
+        synchronized void trackIfStored(PinState pins, Cid cid) {
+            pins.get(cid).ifPresent(pin -> deliver(one -> one.track(pin)));
+        }
+    }
+
+    /** Nobody is fed yet. */
+    @Activate
+    public TrackerFeed(BundleContext context, @Reference Executors executors) {
+        lane = executors.lane("cluster.feed", MAX_TASKS);
+        parts = new Parts(context);
+        state = parts.of(PinState.class);
+        store = parts.of(Datastore.class);
+        state.listen(this::feedAll);
+    }
+
+    @Deactivate
+    void close() {
+        parts.close();
+        lane.close();
+    }
+
+    /** Another pin set took the place of the one that they know. */
+    private void feedAll() {
+        PinState pins = state.now();
+        if (pins != null) {
+            trackers.forEach(fed -> later(Duration.ZERO, fed, pins, null));
+        }
+    }
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.MULTIPLE,
+            unbind = "removeTracker")
+    void addTracker(PinTracker came, Map<String, Object> properties) {
+        if (List.of((String[]) properties.get(Constants.OBJECTCLASS)).contains(PinsetListener.class.getName())) {
+            return;
+        }
+        Subscriber fed = new Subscriber(came);
+        PinState pins = state.now();
+        trackers.add(fed);
+        if (pins != null) {
+            later(Duration.ZERO, fed, pins, null);
+        }
+    }
+
+    void removeTracker(PinTracker gone) {
+        trackers.removeIf(fed -> fed.tracker == gone);
+    }
+
+    @Override
+    public void pinned(Pin pin) {
+        trackers.forEach(fed -> fed.deliver(tracker -> tracker.track(pin)));
+    }
+
+    @Override
+    public void unpinned(Pin pin) {
+        if (!trackers.isEmpty() && !isHeld(pin)) {
+            trackers.forEach(fed -> fed.deliver(tracker -> tracker.untrack(pin)));
+        }
+    }
+
+    /** Whether the pin left the pin set without an unpin. Trackers that are fed know nothing of {@link UnpinHolds}. */
+    private boolean isHeld(Pin pin) {
+        Datastore there = store.now();
+        return there != null && UnpinHolds.of(there, pin.cid()) != UnpinHolds.Hold.NONE;
+    }
+
+    private void later(Duration delay, Subscriber fed, PinState pins, @Nullable Cid after) {
+        lane.schedule(delay, () -> catchUp(fed, pins, after));
+    }
+
+    private void catchUp(Subscriber fed, PinState pins, @Nullable Cid after) {
+        if (!trackers.contains(fed) || !pins.equals(state.now())) {
+            return;
+        }
+        Cid last = after;
+        try {
+            if (fed.tracker.pinQueueSize() > MAX_BACKLOG) {
+                later(PAUSE, fed, pins, after);
+                return;
+            }
+            try (Cursor<Pin> rest = pins.list(after)) {
+                Pin next = rest.next();
+                for (int i = 0; i < STEP && next != null; i++) {
+                    last = next.cid();
+                    fed.trackIfStored(pins, last);
+                    next = rest.next();
+                }
+                if (next == null) {
+                    return;
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "{} gets the rest of the pin set in {} s: {}",
+                    fed.tracker.getClass().getName(),
+                    PAUSE.toSeconds(),
+                    ClusterException.of(e).getMessage());
+            later(PAUSE, fed, pins, last);
+            return;
+        }
+        later(Duration.ZERO, fed, pins, last);
+    }
+}

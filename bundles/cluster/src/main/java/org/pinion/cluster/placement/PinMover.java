@@ -1,0 +1,212 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.placement;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Changes the allocations of stored pins without losing content. Where a holder is to go before the targets have their
+ * copies, the change takes two writes: the first adds the targets, the second drops the sources. Any thread but event loops.
+ */
+public final class PinMover {
+    /** Members asked for their copy of a pin that is allocated everywhere. */
+    private static final int MAX_SURVEYED = 32;
+
+    private final Workers workers;
+    private final Part<PinState> state;
+    private final Part<Consensus> consensus;
+    private final PinsetWriter writer;
+    private final ReplicaSurvey survey;
+    private final ConditionalWrites writes;
+    private final PendingMoves pending;
+
+    PinMover(LocalPeer peer, PinsetWriter writer) {
+        workers = peer.workers();
+        state = peer.part(PinState.class);
+        consensus = peer.part(Consensus.class);
+        this.writer = writer;
+        survey = new ReplicaSurvey(peer);
+        writes = new ConditionalWrites(peer);
+        pending = new PendingMoves(peer, this::finish);
+    }
+
+    ReplicaSurvey survey() {
+        return survey;
+    }
+
+    ConditionalWrites writes() {
+        return writes;
+    }
+
+    PendingMoves pending() {
+        return pending;
+    }
+
+    /**
+     * Writes a pin whose allocations the caller chose. The holders of {@code stored} stay allocated until the new ones have
+     * their copies.
+     *
+     * @return the pin as written, with its sources among the allocations
+     */
+    public CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored) {
+        return write(wanted, stored, peer -> false);
+    }
+
+    /** Writes a pin whose allocations the allocator chose; candidates that hold a complete copy are preferred to those. */
+    public CompletionStage<Pin> write(PinAllocator.Allocated allocated, @Nullable Pin stored) {
+        return write(allocated.pin(), stored, allocated.candidates()::contains);
+    }
+
+    /** {@code substitutes} are the holders that may take the place of a target that lacks the content. */
+    private CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored, Predicate<PeerId> substitutes) {
+        if (stored == null || wanted.isEverywhere() || wanted.type() == PinType.META) {
+            return writer.logPin(wanted);
+        }
+        List<PeerId> holders = holders(stored, substitutes);
+        if (wanted.allocations().containsAll(holders)) {
+            return writer.logPin(wanted);
+        }
+        return surveyed(stored, holders, wanted.allocations(), states -> {
+            List<PeerId> targets = MovePlan.preferComplete(
+                    wanted.allocations(),
+                    wanted.options().userAllocations(),
+                    holders.stream().filter(substitutes).toList(),
+                    states);
+            MovePlan plan = MovePlan.of(
+                    holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
+            return then(writer.logPin(wanted.withAllocations(plan.allocations())), written -> {
+                if (!plan.sources().isEmpty()) {
+                    pending.add(written.cid(), plan.sources());
+                }
+                return CompletableFuture.completedFuture(written);
+            });
+        });
+    }
+
+    private List<PeerId> holders(Pin pin, Predicate<PeerId> first) {
+        return !pin.isEverywhere()
+                ? pin.allocations()
+                : consensus.get().peers().stream()
+                        .sorted(Comparator.comparing(peer -> !first.test(peer)))
+                        .limit(MAX_SURVEYED)
+                        .toList();
+    }
+
+    /** A mere reduction keeps no holder that is still fetching, or a pin that nobody has could never be reduced. */
+    private static Set<ReplicaState> worthKeeping(Pin stored, List<PeerId> targets) {
+        if (stored.isEverywhere()) {
+            return Set.of(ReplicaState.COMPLETE);
+        }
+        return stored.allocations().containsAll(targets) ? MovePlan.IF_POSSIBLY_COMPLETE : MovePlan.UNLESS_FAILED;
+    }
+
+    /**
+     * Takes a stored pin one step towards other allocations, and changes nothing else about it.
+     *
+     * @param worthKeeping the states in which a holder stays allocated until the targets have their copies
+     * @return the step; empty if the pin was changed or removed meanwhile, and has been left as it is
+     */
+    CompletionStage<Optional<MovePlan>> move(Pin stored, List<PeerId> targets, Set<ReplicaState> worthKeeping) {
+        return surveyed(stored, stored.allocations(), targets, states -> {
+            MovePlan plan =
+                    MovePlan.of(stored.allocations(), targets, ReplicaSurvey.required(stored), states, worthKeeping);
+            if (Set.copyOf(plan.allocations()).equals(Set.copyOf(stored.allocations()))) {
+                return CompletableFuture.completedFuture(Optional.of(plan));
+            }
+            CompletableFuture<Boolean> write = writes.replace(
+                            stored, stored.withAllocations(plan.allocations()), writer::logPin)
+                    .toCompletableFuture();
+            return then(write.exceptionally(failure -> false), stands -> {
+                // A write that timed out may be applied yet, and one that was overtaken has restored another peer's
+                // step.
+                if (!stands || !plan.sources().isEmpty()) {
+                    pending.add(stored.cid(), plan.sources());
+                }
+                return write.thenApply(written -> written ? Optional.of(plan) : Optional.empty());
+            });
+        });
+    }
+
+    private <T> CompletionStage<T> surveyed(
+            Pin pin,
+            List<PeerId> holders,
+            List<PeerId> targets,
+            Function<Map<PeerId, ReplicaState>, CompletionStage<T>> next) {
+        return then(
+                survey.ask(
+                        pin, Stream.concat(holders.stream(), targets.stream()).toList()),
+                next);
+    }
+
+    /** Continues on a worker unless the stage is complete: it may complete on an event loop, and the next step may block. */
+    private <S, T> CompletionStage<T> then(CompletionStage<S> stage, Function<S, CompletionStage<T>> next) {
+        if (stage.toCompletableFuture().isDone()) {
+            return stage.thenCompose(next);
+        }
+        return stage.thenCompose(value ->
+                        workers.<CompletionStage<T>>call("too many pins move at once", () -> next.apply(value)))
+                .thenCompose(later -> later);
+    }
+
+    private CompletionStage<Boolean> finish(Cid cid, List<PeerId> sources) {
+        Pin pin = state.get().get(cid).orElse(null);
+        if (pin == null || pin.isEverywhere()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        List<PeerId> targets = finalTargets(pin, sources);
+        if (targets.size() == pin.allocations().size()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return move(pin, targets, MovePlan.UNLESS_FAILED)
+                .thenApply(step -> step.filter(plan -> plan.sources().isEmpty() && targets.size() <= max(pin))
+                        .isPresent());
+    }
+
+    /** Where concurrent moves have mixed up sources and targets, the first live peers of the last write stay. */
+    private List<PeerId> finalTargets(Pin pin, List<PeerId> sources) {
+        List<PeerId> all = pin.allocations();
+        List<PeerId> others =
+                all.stream().filter(peer -> !sources.contains(peer)).toList();
+        return others.size() < all.size() && others.size() >= ReplicaSurvey.required(pin)
+                ? others
+                : all.stream()
+                        .sorted(Comparator.comparing(peer -> !survey.isAlive(peer)))
+                        .limit(max(pin))
+                        .toList();
+    }
+
+    private static int max(Pin pin) {
+        return Math.max(ReplicaSurvey.required(pin), pin.options().replicationMax());
+    }
+}

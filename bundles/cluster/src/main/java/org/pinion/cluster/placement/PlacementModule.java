@@ -1,0 +1,64 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.placement;
+
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.common.Registrations;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.pintracker.StatusListener;
+
+/** Assembles this package: allocation, moves, and the two reasons for a move that need no operator. */
+public final class PlacementModule {
+    private final PinAllocator allocator;
+    private final PinMover mover;
+    private final Repinner repinner;
+    private final Relocator relocator;
+
+    public PlacementModule(LocalPeer peer, PinsetWriter writer) {
+        allocator = new PinAllocator(peer);
+        mover = new PinMover(peer, writer);
+        repinner = new Repinner(peer, allocator, mover);
+        relocator = new Relocator(peer, allocator, mover.writes());
+    }
+
+    public PinAllocator allocator() {
+        return allocator;
+    }
+
+    public PinMover mover() {
+        return mover;
+    }
+
+    public void register(Registrations services) {
+        services.add(ReplicaCheck.class, mover.survey());
+        services.add(PinsetListener.class, mover.writes());
+        services.add(PinsetListener.class, allocator.draining());
+        services.add(AlertListener.class, repinner);
+        services.add(StatusListener.class, relocator);
+    }
+
+    /** Resumes the moves that an earlier run left unfinished. */
+    public void peerReady() {
+        mover.pending().resume();
+    }
+
+    public void close() {
+        relocator.close();
+        repinner.close();
+        mover.pending().close();
+    }
+}

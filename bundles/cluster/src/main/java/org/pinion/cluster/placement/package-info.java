@@ -1,0 +1,24 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+/**
+ * Owns the decision which peers hold a pin, and every change of it: allocation, moves that never drop the last complete
+ * copy, and the drain of a peer.
+ *
+ * <p>Two classes move pins without an operator: {@code Repinner} when a holder fails, and
+ * {@code Relocator} when a pin does not fit on this peer's disk.
+ */
+@NullMarked
+package org.pinion.cluster.placement;
+
+import org.jspecify.annotations.NullMarked;

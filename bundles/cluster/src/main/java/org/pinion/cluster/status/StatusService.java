@@ -1,0 +1,256 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.NonBlockingCalls;
+import org.pinion.cluster.common.RpcFailures;
+import org.pinion.cluster.heartbeat.PeerDirectory;
+import org.pinion.cluster.pinning.PinRules;
+import org.pinion.cluster.pinning.ShardedPins;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.GlobalPinInfo;
+import org.pinion.spi.PeerPinStatus;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
+import org.pinion.spi.StatusFilter;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.rpc.RpcMethod;
+import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.spi.state.PinState;
+
+/** Status and recovery, from this peer's tracker and those of the others. */
+public final class StatusService implements PinStatuses {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
+    private final PeerId self;
+    private final Executors executors;
+    private final Part<ClusterConfig> config;
+    private final Part<Host> host;
+    private final Part<RpcClient> rpc;
+    private final Part<Consensus> consensus;
+    private final Part<PinState> state;
+    private final Part<PinTracker> tracker;
+    private final NonBlockingCalls calls;
+    private final ShardedPins shards;
+    private final PeerDirectory directory;
+    private final Workers workers;
+
+    public StatusService(LocalPeer peer, ShardedPins shards) {
+        self = peer.id();
+        executors = peer.executors();
+        config = peer.part(ClusterConfig.class);
+        host = peer.host();
+        rpc = peer.part(RpcClient.class);
+        consensus = peer.part(Consensus.class);
+        state = peer.part(PinState.class);
+        tracker = peer.part(PinTracker.class);
+        calls = new NonBlockingCalls(peer, config, state, consensus, tracker);
+        this.shards = shards;
+        directory = new PeerDirectory(peer);
+        workers = peer.workers();
+    }
+
+    @Override
+    public CompletionStage<GlobalPinInfo> status(Cid cid) {
+        return ofAll(cid, tracker -> tracker.status(cid), RpcMethods.TRACKER_STATUS);
+    }
+
+    @Override
+    public CompletionStage<GlobalPinInfo> recover(Cid cid) {
+        return ofAll(cid, tracker -> tracker.recover(cid), RpcMethods.TRACKER_RECOVER);
+    }
+
+    @Override
+    public CompletionStage<PinInfo> statusLocal(Cid cid) {
+        return tracker.call(local -> local.status(cid));
+    }
+
+    @Override
+    public CompletionStage<PinInfo> recoverLocal(Cid cid) {
+        return calls.call(() -> {
+            Pin pin = state.get().get(cid).orElseThrow(PinRules::notPinned);
+            if (pin.type() != PinType.META) {
+                return this.tracker.get().recover(cid);
+            }
+            return shards.all(pin).thenCompose(this::recoverEach);
+        });
+    }
+
+    private CompletionStage<PinInfo> recoverEach(List<Pin> pins) {
+        PinTracker tracker = this.tracker.get();
+        CompletionStage<PinInfo> last = tracker.recover(pins.get(0).cid());
+        for (Pin pin : pins.subList(1, pins.size())) {
+            last = last.thenCompose(before -> tracker.recover(pin.cid()));
+        }
+        return last;
+    }
+
+    @Override
+    public Cursor<PinInfo> statusAllLocal(StatusFilter filter) {
+        return this.tracker.get().statusAll(filter);
+    }
+
+    @Override
+    public Cursor<PinInfo> recoverAllLocal() {
+        return this.tracker.get().recoverAll();
+    }
+
+    @Override
+    public Cursor<GlobalPinInfo> statusAll(StatusFilter filter) {
+        return merged(tracker -> tracker.statusAll(filter), remote -> remote.statusAll(filter));
+    }
+
+    @Override
+    public Cursor<GlobalPinInfo> recoverAll() {
+        return merged(PinTracker::recoverAll, RemoteStatuses::recoverAll);
+    }
+
+    private Cursor<GlobalPinInfo> merged(
+            Function<PinTracker, Cursor<PinInfo>> local, Function<RemoteStatuses, Cursor<PinInfo>> remote) {
+        Map<PeerId, CompletableFuture<Cursor<PinInfo>>> streams = new LinkedHashMap<>();
+        for (PeerId peer : members()) {
+            Supplier<Cursor<PinInfo>> opener =
+                    peer.equals(self) ? () -> local.apply(this.tracker.get()) : () -> sorted(peer, remote);
+            streams.put(peer, workers.call("too many calls at once", opener));
+        }
+        return new StatusMerge(streams, directory, executors.clock());
+    }
+
+    private Cursor<PinInfo> sorted(PeerId peer, Function<RemoteStatuses, Cursor<PinInfo>> stream) {
+        RemoteStatuses remote = new RemoteStatuses(rpc.get(), host.get(), peer);
+        return remote.sorted(stream.apply(remote));
+    }
+
+    /** The peers to ask; a follower asks only itself. */
+    private List<PeerId> members() {
+        return config.get().settings().followerMode()
+                ? List.of(self)
+                : consensus.get().peers();
+    }
+
+    private CompletionStage<GlobalPinInfo> ofAll(
+            Cid cid, Function<PinTracker, CompletionStage<PinInfo>> local, RpcMethod<Cid, PinInfo> remote) {
+        return calls.call(() -> {
+            Pin pin = state.get().get(cid).orElse(null);
+            Instant now = executors.clock().instant();
+            if (pin == null) {
+                return CompletableFuture.completedFuture(unpinned(cid, now));
+            }
+            TreeMap<PeerId, PeerPinStatus> peers = new TreeMap<>();
+            TreeSet<PeerId> asked = new TreeSet<>(pin.allocations());
+            for (PeerId member : members()) {
+                if (pin.isEverywhere()) {
+                    asked.add(member);
+                } else if (!asked.contains(member)) {
+                    peers.put(member, directory.status(member, TrackerStatus.REMOTE, now, ""));
+                }
+            }
+            if (config.get().settings().followerMode()) {
+                asked.retainAll(List.of(self));
+            }
+            // the others first: this peer may answer in the caller's thread
+            List<PeerId> inTurn = new ArrayList<>(asked);
+            if (inTurn.remove(self)) {
+                inTurn.add(self);
+            }
+            return ask(cid, inTurn, local, remote).thenApply(answers -> {
+                peers.putAll(answers);
+                PinOptions options = pin.options();
+                return new GlobalPinInfo(
+                        cid,
+                        options.name(),
+                        pin.allocations(),
+                        options.origins(),
+                        pin.timestamp(),
+                        options.metadata(),
+                        peers);
+            });
+        });
+    }
+
+    private GlobalPinInfo unpinned(Cid cid, Instant now) {
+        TreeMap<PeerId, PeerPinStatus> peers = new TreeMap<>();
+        for (PeerId member : members()) {
+            peers.put(member, directory.status(member, TrackerStatus.UNPINNED, now, ""));
+        }
+        return new GlobalPinInfo(cid, "", List.of(), List.of(), now, new TreeMap<>(), peers);
+    }
+
+    private CompletionStage<Map<PeerId, PeerPinStatus>> ask(
+            Cid cid,
+            Iterable<PeerId> peers,
+            Function<PinTracker, CompletionStage<PinInfo>> local,
+            RpcMethod<Cid, PinInfo> remote) {
+        BiFunction<PeerId, Cid, CompletionStage<@Nullable PinInfo>> call = (peer, argument) -> peer.equals(self)
+                ? tracker.call(local)
+                : rpc.call(client -> client.call(peer, remote, argument, CALL_TIMEOUT));
+        Map<PeerId, PeerPinStatus> answers = Collections.synchronizedMap(new TreeMap<>());
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (PeerId peer : peers) {
+            CompletionStage<Void> one = call.apply(peer, cid).handle((info, failure) -> {
+                PeerPinStatus status =
+                        failure == null ? status(peer, info) : failed(peer, ClusterException.of(failure));
+                if (status != null) {
+                    answers.put(peer, status);
+                }
+                return null;
+            });
+            all = all.thenCombine(one, (first, second) -> null);
+        }
+        return all.thenApply(done -> answers);
+    }
+
+    private PeerPinStatus status(PeerId peer, @Nullable PinInfo info) {
+        return info == null ? directory.status(peer, TrackerStatus.UNDEFINED, null, "") : info.status();
+    }
+
+    private @Nullable PeerPinStatus failed(PeerId peer, ClusterException failure) {
+        return RpcFailures.isUnauthorized(failure)
+                ? null
+                : directory.status(
+                        peer,
+                        TrackerStatus.CLUSTER_ERROR,
+                        executors.clock().instant(),
+                        String.valueOf(failure.getMessage()));
+    }
+}

@@ -1,0 +1,105 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.status;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.flow.Cursor;
+
+/** Makes the streams of other peers sorted. */
+final class StatusSorter {
+    /** Rows of a peer of another make that are in memory at once. */
+    static final int MAX_IN_MEMORY = 20_000;
+
+    private StatusSorter() {}
+
+    /**
+     * Sorts all rows: a part at a time, and the parts in temporary files when there are several.
+     *
+     * @param part rows that are in memory at once
+     */
+    static Cursor<PinInfo> sorted(PeerId peer, Cursor<PinInfo> rows, int part) {
+        List<Cursor<PinInfo>> parts = new ArrayList<>();
+        try (rows) {
+            List<PinInfo> some = new ArrayList<>();
+            for (PinInfo row = rows.next(); row != null; row = rows.next()) {
+                if (some.size() == part) {
+                    parts.add(new StatusSpillFile(inOrder(some)));
+                    some = new ArrayList<>();
+                }
+                some.add(row);
+            }
+            parts.add(Cursor.of(inOrder(some)));
+            return parts.size() == 1 ? parts.get(0) : new Merged(parts);
+        } catch (IOException e) {
+            parts.forEach(Cursor::close);
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    "the statuses of " + peer + ", more than " + part + ", cannot be sorted in "
+                            + System.getProperty("java.io.tmpdir") + ": " + e.getMessage(),
+                    e);
+        } catch (RuntimeException e) {
+            parts.forEach(Cursor::close);
+            throw e;
+        }
+    }
+
+    private static List<PinInfo> inOrder(List<PinInfo> rows) {
+        rows.sort(Comparator.comparing(PinInfo::cid));
+        return rows;
+    }
+
+    /** Sorted rows of several sources as one. */
+    private static final class Merged implements Cursor<PinInfo> {
+        private final List<Cursor<PinInfo>> sources;
+        private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.row.cid()));
+
+        private record Head(PinInfo row, Cursor<PinInfo> source) {}
+
+        Merged(List<Cursor<PinInfo>> sources) {
+            this.sources = sources;
+            sources.forEach(this::advance);
+        }
+
+        private void advance(Cursor<PinInfo> source) {
+            PinInfo row = source.next();
+            if (row != null) {
+                heads.add(new Head(row, source));
+            }
+        }
+
+        @Override
+        public @Nullable PinInfo next() {
+            Head first = heads.poll();
+            if (first == null) {
+                return null;
+            }
+            advance(first.source);
+            return first.row;
+        }
+
+        @Override
+        public void close() {
+            sources.forEach(Cursor::close);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.cluster.common.Fakes.cid;
+import static org.pinion.cluster.common.Fakes.peer;
+import static org.pinion.cluster.common.Fakes.pin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.pinion.cluster.common.Fakes;
+import org.pinion.cluster.heartbeat.Pings;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.monitor.PeerClocks;
+import org.pinion.spi.state.PinIndexes;
+
+class PinMaintenanceTest {
+    private static final List<Cid> CIDS =
+            IntStream.range(0, 60).mapToObj(Fakes::cid).toList();
+
+    private final Fakes fakes = new Fakes();
+    private final PinsetService pinset = fakes.pinset();
+    private final PinMaintenance upkeep = new PinMaintenance(fakes.peer, pinset);
+
+    @Test
+    void failedPinsAreRecoveredAtOnceAndEveryInterval() {
+        upkeep.start();
+        assertThat(fakes.tracker.recoveries).isEqualTo(1);
+        fakes.executors.advance(Duration.ofMinutes(12));
+        assertThat(fakes.tracker.recoveries).isEqualTo(2);
+    }
+
+    @Test
+    void expiredPinsAreUnpinned() {
+        PinOptions ends = PinOptions.builder()
+                .replication(-1, -1)
+                .expireAt(now().plusSeconds(60))
+                .build();
+        Fakes.now(pinset.pin(Pin.of(cid(1), ends)));
+        Fakes.now(pinset.pin(pin(2, 0, 0)));
+        upkeep.start();
+        fakes.executors.advance(Duration.ofMinutes(5));
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(1));
+        assertThat(fakes.state.pins).containsOnlyKeys(cid(2));
+    }
+
+    @Test
+    void followerUnpinsNothing() {
+        PinOptions ends = PinOptions.builder().expireAt(now().plusSeconds(60)).build();
+        fakes.state.pins.put(cid(1), Pin.of(cid(1), ends));
+        fakes.settings(Fakes.settings(true, true));
+        fakes.executors.advance(Duration.ofMinutes(2));
+        upkeep.unpinExpired();
+        assertThat(fakes.state.pins).hasSize(1);
+    }
+
+    @Test
+    void expiredPinsThatTheResponsiblePeerLeavesAreUnpinnedLater() {
+        Pings.give(fakes, peer(2), Pings.WRITER);
+        CIDS.forEach(cid -> fakes.state.pins.put(cid, expiring(cid, Duration.ofSeconds(1))));
+        fakes.executors.advance(Duration.ofMinutes(5));
+        upkeep.unpinExpired();
+        assertThat(fakes.state.pins).isNotEmpty().hasSizeLessThan(CIDS.size());
+        fakes.executors.advance(Duration.ofMinutes(15));
+        upkeep.unpinExpired();
+        assertThat(fakes.state.pins).isEmpty();
+    }
+
+    @Test
+    void aPinThatIsExtendedWhileExpiredPinsAreListedStays() {
+        fakes.state.pins.put(cid(1), expiring(cid(1), Duration.ofSeconds(1)));
+        fakes.executors.advance(Duration.ofMinutes(1));
+        Fakes.State listed = new Fakes.State();
+        listed.pins.putAll(fakes.state.pins);
+        fakes.services.put(PinIndexes.class, listed);
+        fakes.state.pins.put(cid(1), expiring(cid(1), Duration.ofDays(1)));
+        upkeep.unpinExpired();
+        assertThat(fakes.state.pins).containsOnlyKeys(cid(1));
+    }
+
+    @Test
+    void pinsDoNotExpireBecauseOnePeersClockIsAhead() {
+        Instant end = fakes.executors.clock().instant().plusSeconds(60);
+        fakes.state.pins.put(
+                cid(1),
+                Pin.of(
+                        cid(1),
+                        PinOptions.builder().replication(-1, -1).expireAt(end).build()));
+        fakes.monitor.give("ping", peer(2), 0);
+        fakes.monitor.give("ping", peer(3), 0);
+        Map<PeerId, Duration> apart = Map.of(peer(2), Duration.ofHours(-1), peer(3), Duration.ofHours(-1));
+        fakes.services.put(PeerClocks.class, () -> apart);
+        fakes.executors.advance(Duration.ofMinutes(30));
+        upkeep.unpinExpired();
+        assertThat(fakes.consensus.unpinned).isEmpty();
+        fakes.executors.advance(Duration.ofMinutes(29));
+        fakes.executors.advance(Duration.ofMinutes(3));
+        fakes.monitor.give("ping", peer(2), 0);
+        fakes.monitor.give("ping", peer(3), 0);
+        upkeep.unpinExpired();
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(1));
+    }
+
+    private Instant now() {
+        return fakes.executors.clock().instant();
+    }
+
+    private Pin expiring(Cid cid, Duration in) {
+        Instant end = fakes.executors.clock().instant().plus(in);
+        return Pin.of(
+                cid, PinOptions.builder().replication(-1, -1).expireAt(end).build());
+    }
+}

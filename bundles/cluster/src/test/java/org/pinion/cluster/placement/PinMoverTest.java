@@ -1,0 +1,335 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.cluster.common.Fakes.cid;
+import static org.pinion.cluster.common.Fakes.peer;
+import static org.pinion.cluster.common.Fakes.pin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.pinion.cluster.common.Fakes;
+import org.pinion.cluster.pinning.PinsetService;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Metric;
+import org.pinion.spi.PeerPinStatus;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.rpc.RpcException;
+import org.pinion.spi.rpc.RpcMethods;
+
+/** Allocations change, and peers are drained, without dropping a copy that is still needed. */
+class PinMoverTest {
+    private static final PeerId A = peer(2);
+    private static final PeerId B = peer(3);
+    private static final PeerId C = peer(4);
+
+    private final Fakes fakes = new Fakes();
+    private final PinsetService pinset = fakes.pinset();
+    private final PlacementModule placement = fakes.placement();
+    private final Repinner repinner = new Repinner(fakes.peer, placement.allocator(), placement.mover());
+    private Runnable catchUp = () -> {};
+
+    @BeforeEach
+    void threeOtherPeersOfWhichCHasTheMostSpace() {
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
+        fakes.consensus.peers.clear();
+        for (int i = 2; i <= 4; i++) {
+            fakes.consensus.peers.add(peer(i));
+            fakes.monitor.give("freespace", peer(i), i);
+            fakes.monitor.give("ping", peer(i), 0);
+            reports(peer(i), TrackerStatus.PINNING);
+        }
+    }
+
+    private void reports(PeerId peer, TrackerStatus status) {
+        fakes.rpc.answers.put(peer, method -> Fakes.info(peer, 1, status));
+    }
+
+    private Pin stored(int min, int max, PeerId... holders) {
+        Pin pin = pin(1, min, max).withAllocations(List.of(holders));
+        fakes.state.pins.put(cid(1), pin);
+        return pin;
+    }
+
+    private List<PeerId> allocations() {
+        return fakes.state.pins.get(cid(1)).allocations();
+    }
+
+    @Test
+    void theSourceGoesOnlyWhenTheTargetReportsPinned() {
+        reports(A, TrackerStatus.PINNED);
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        fakes.executors.advance(Duration.ofMinutes(5));
+        assertThat(allocations()).containsExactly(C, A);
+
+        reports(C, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.MAX_BACKOFF);
+        assertThat(allocations()).containsExactly(C);
+    }
+
+    @Test
+    void aMoveIsFinishedAfterARestart() {
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        placement.mover().pending().close();
+        reports(C, TrackerStatus.PINNED);
+
+        new PlacementModule(fakes.peer, fakes.writer).mover().pending().resume();
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
+
+        assertThat(allocations()).containsExactly(C);
+    }
+
+    @Test
+    void aMoveThatAnotherPeerReorderedStillEndsWithoutSurplus() {
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        stored(1, 1, B, C);
+        reports(B, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
+        assertThat(allocations()).containsExactly(B);
+    }
+
+    @Test
+    void aTargetThatDiedAndWasReplacedIsDropped() {
+        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        fakes.monitor.log(new Metric("ping", C, "", 1, true, 0, false, 0));
+        stored(1, 1, C, B);
+        reports(B, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
+        assertThat(allocations()).containsExactly(B);
+    }
+
+    @Test
+    void aMoveWhoseWriteFailedButWasAppliedIsFinished() {
+        fakes.consensus.failure = new ClusterException(ErrorCode.TIMEOUT, "the leader is silent");
+        assertThat(repinner.repin(stored(1, 1, A).cid(), A).toCompletableFuture())
+                .isCompletedExceptionally();
+        fakes.consensus.failure = null;
+        stored(1, 1, C, A);
+        reports(C, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
+        assertThat(allocations()).containsExactly(C);
+    }
+
+    @Test
+    void aReductionKeepsTheCompleteCopy() {
+        stored(2, 2, A, B);
+        reports(A, TrackerStatus.PIN_ERROR);
+        reports(B, TrackerStatus.PINNED);
+        assertThat(Fakes.now(pinset.pin(pin(1, 1, 1))).allocations()).containsExactly(B);
+    }
+
+    @Test
+    void aReductionFromEverywhereKeepsTheCompleteCopy() {
+        stored(-1, -1);
+        reports(A, TrackerStatus.PINNED);
+        assertThat(Fakes.now(pinset.pin(pin(1, 1, 1))).allocations()).containsExactly(A);
+    }
+
+    @Test
+    void aPinThatNobodyHasIsReducedAtOnce() {
+        stored(3, 3, A, B, C);
+        assertThat(Fakes.now(pinset.pin(pin(1, 1, 1))).allocations()).containsExactly(A);
+    }
+
+    @Test
+    void anAddToOtherPeersKeepsTheHolderUntilTheyHavePinned() {
+        stored(1, 1, A);
+        reports(A, TrackerStatus.PINNED);
+        assertThat(Fakes.now(pinset.pin(pin(1, 1, 1).withAllocations(List.of(B))))
+                        .allocations())
+                .containsExactly(B, A);
+    }
+
+    @Test
+    void aPeerOfTheReferenceIsAskedWithItsOwnMethod() {
+        fakes.rpc.answers.put(A, method -> {
+            if (!method.equals(RpcMethods.TRACKER_STATUS)) {
+                throw new RpcException(RpcException.Kind.SERVER, "rpc: can't find method");
+            }
+            return Fakes.info(A, 1, TrackerStatus.PINNED);
+        });
+        assertThat(Fakes.now(placement.mover().survey().isReplicated(stored(1, 2, A, B))))
+                .isTrue();
+        assertThat(Fakes.now(placement.mover().survey().isReplicated(stored(2, 2, A, B))))
+                .isFalse();
+    }
+
+    @Test
+    void aPeerWhosePingHasExpiredGetsNoPins() {
+        fakes.monitor.log(new Metric("ping", C, "", 1, true, 0, false, 0));
+        assertThat(Fakes.now(pinset.pin(pin(1, 1, 1))).allocations()).containsExactly(B);
+    }
+
+    @Test
+    void aPinRemovedBeforeTheWriteStaysRemoved() {
+        Pin old = stored(1, 1, A);
+        fakes.state.pins.clear();
+        assertThat(Fakes.now(placement.mover().move(old, List.of(C), MovePlan.UNLESS_FAILED)))
+                .isEmpty();
+        assertThat(fakes.state.pins).isEmpty();
+    }
+
+    @Test
+    void aPinRemovedDuringTheWriteIsRemovedAgain() {
+        Pin old = stored(1, 1, A);
+        assertThat(writeOvertakenBy(old, writes -> writes.unpinned(old))).isFalse();
+        assertThat(fakes.state.pins).isEmpty();
+    }
+
+    @Test
+    void aPinChangedDuringTheWriteKeepsThatChange() {
+        Pin old = stored(1, 1, A);
+        Pin changed = pin(1, 2, 2).withAllocations(List.of(A, B));
+        assertThat(writeOvertakenBy(old, writes -> {
+                    writes.unpinned(old);
+                    writes.pinned(changed);
+                }))
+                .isFalse();
+        assertThat(fakes.state.pins.get(cid(1))).isEqualTo(changed);
+    }
+
+    @Test
+    void aLateNotificationOfThePinThatWasReadIsNoChange() {
+        Pin old = stored(1, 1, A);
+        assertThat(writeOvertakenBy(old, writes -> writes.pinned(old))).isTrue();
+        assertThat(allocations()).containsExactly(C, A);
+    }
+
+    @Test
+    void repinningUsesThePinAsItIsNow() {
+        Pin old = stored(1, 1, A);
+        stored(2, 2, A, B);
+        assertThat(Fakes.now(repinner.repin(old.cid(), A))).isTrue();
+        assertThat(allocations()).containsExactly(B, C, A);
+    }
+
+    @Test
+    void aDrainDoesNotWaitForATargetThatKeepsFailing() {
+        stored(1, 1, A);
+        reports(A, TrackerStatus.PINNED);
+        PeerPinStatus fourthAttempt =
+                new PeerPinStatus("", null, List.of(), TrackerStatus.PINNING, Instant.EPOCH, "", 4, false);
+        fakes.rpc.answers.put(C, method -> PinInfo.of(pin(1, 1, 1), C, fourthAttempt));
+        assertDrainIsRefused(List.of());
+    }
+
+    private boolean writeOvertakenBy(Pin old, Consumer<ConditionalWrites> earlier) {
+        ConditionalWrites writes = placement.mover().writes();
+        return Fakes.now(writes.replace(old, old.withAllocations(List.of(C, A)), next -> {
+            earlier.accept(writes);
+            writes.pinned(next);
+            return fakes.consensus.logPin(next);
+        }));
+    }
+
+    @Test
+    void aDrainWaitsForAsLongAsTheTargetIsFetching() {
+        stored(1, 1, A);
+        reports(A, TrackerStatus.PINNED);
+        try (Drain drain = drainOfA(List.of())) {
+            assertThat(drainsWithin(drain, Duration.ofMinutes(10))).isFalse();
+            assertThat(drain.progress().remaining()).isEqualTo(1);
+            assertThat(Fakes.now(pinset.pin(pin(2, 1, 3))).allocations()).doesNotContain(A);
+
+            reports(C, TrackerStatus.PINNED);
+            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isTrue();
+        }
+        assertThat(allocations()).containsExactly(C);
+    }
+
+    @Test
+    void aDrainFailsWhenTheTargetCannotPin() {
+        stored(1, 1, A);
+        reports(A, TrackerStatus.PINNED);
+        reports(C, TrackerStatus.PIN_ERROR);
+        assertDrainIsRefused(List.of());
+        assertThat(allocations()).contains(A);
+    }
+
+    @Test
+    void aDrainWaitsForTheOnlyCopyOfAPinThatIsAllocatedEverywhere() {
+        stored(-1, -1);
+        reports(A, TrackerStatus.PINNED);
+        reports(B, TrackerStatus.PIN_ERROR);
+        reports(C, TrackerStatus.PIN_ERROR);
+        assertDrainIsRefused(List.of());
+    }
+
+    @Test
+    void aDrainWaitsForACopyThatThePeerOnlyRetains() {
+        stored(1, 1, C);
+        reports(C, TrackerStatus.PIN_ERROR);
+        assertDrainIsRefused(List.of(cid(1)));
+    }
+
+    @Test
+    void aDrainSeesAPinThatIsAllocatedToThePeerDuringItsLastPass() {
+        reports(A, TrackerStatus.PINNED);
+        catchUp = () -> {
+            catchUp = () -> {};
+            placement.allocator().draining().pinned(stored(1, 1, A));
+        };
+        try (Drain drain = drainOfA(List.of())) {
+            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isFalse();
+        }
+        assertThat(allocations()).containsExactly(C, A);
+    }
+
+    @Test
+    void aDrainWaitsForAPinThatThePeerIsStillPinningUntilThatFails() {
+        stored(1, 1, A);
+        try (Drain drain = drainOfA(List.of())) {
+            assertThat(drainsWithin(drain, Duration.ofMinutes(10))).isFalse();
+            reports(A, TrackerStatus.PIN_ERROR);
+            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isTrue();
+            assertThat(drain.progress().underReplicated()).isEqualTo(1);
+        }
+        assertThat(allocations()).containsExactly(C);
+    }
+
+    private void assertDrainIsRefused(List<Cid> retained) {
+        try (Drain drain = drainOfA(retained)) {
+            assertThatThrownBy(() -> drainsWithin(drain, Drain.STALLED.multipliedBy(2)))
+                    .hasMessageContainingAll("was not removed: 1 pin would", cid(1).toString(), "--force");
+        }
+    }
+
+    private Drain drainOfA(List<Cid> retained) {
+        DrainPass.Context context = new DrainPass.Context(
+                A, List.of(B, C), fakes.state, placement.allocator(), placement.mover(), fakes.executors.clock());
+        return new Drain(context, () -> Cursor.of(retained), catchUp, fakes.executors::nanoTime);
+    }
+
+    private boolean drainsWithin(Drain drain, Duration limit) {
+        long end = fakes.executors.nanoTime() + limit.toNanos();
+        while (!drain.isDrained() && fakes.executors.nanoTime() < end) {
+            fakes.executors.advance(drain.advance());
+        }
+        return drain.isDrained();
+    }
+}
