@@ -71,11 +71,11 @@ public final class ClusterService {
     private final HealthModule health;
     private volatile boolean closing;
 
-    /** Hear of every change of the pin set that this peer makes. */
+    /** Notified of every write to the pin set that this peer makes. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
 
-    /** Registers the services and starts to wait for what makes the peer ready. */
+    /** Registers the services and starts waiting for the components that the peer needs to become ready. */
     @Activate
     public ClusterService(
             BundleContext context,
@@ -133,11 +133,11 @@ public final class ClusterService {
         try {
             context.getBundle(Constants.SYSTEM_BUNDLE_ID).stop();
         } catch (BundleException e) {
-            LOG.error("the process cannot be ended, stop it by hand", e);
+            LOG.error("cannot shut down; stop the process manually", e);
         }
     }
 
-    /** Takes the services away and stops. */
+    /** Unregisters the services, then stops each package before those that its background tasks call. */
     @Deactivate
     void close() {
         closing = true;

@@ -34,7 +34,7 @@ import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.part.Part;
 
-/** Puts pins of an earlier time, or of another cluster, into the pin set as they were. */
+/** Writes pins from a backup or from another cluster into the pin set, changing them as little as possible. */
 final class PinRestorer {
     private final PinsetWriter writer;
     private final PinAllocator allocator;
@@ -52,20 +52,20 @@ final class PinRestorer {
         calls = new NonBlockingCalls(peer, config, consensus);
     }
 
-    /** Refuses writes of a peer that only follows. */
+    /** Refuses writes on a peer in follower mode. */
     void checkWritable() {
         PinRules.checkWritable(config.get().settings());
     }
 
     /**
-     * What a saved pin becomes in this cluster. It gets default options where it has none. A stored pin keeps its
-     * allocations, which are newer than the saved ones, unless they are to be restored and enough of the saved peers are
-     * members.
+     * Adapts a saved pin to this cluster. It gets default options where it has none. A stored pin keeps its
+     * allocations, which are newer than the saved ones, unless they are to be restored and enough of the saved peers
+     * are members.
      */
     Pin adapt(Pin saved, @Nullable Pin stored, boolean restoreAllocations) {
         Pin pin = saved.type() == PinType.DATA ? saved.withOptions(settings().withDefaults(saved.options())) : saved;
         if (stored != null && PinRules.makesDirect(pin, stored)) {
-            return stored; // the blocks below the root would be collected
+            return stored; // a direct pin would let garbage collection remove the blocks below the root
         }
         boolean allocated = stored != null && !stored.isEverywhere() && !pin.isEverywhere();
         return stored != null && allocated && !(restoreAllocations && hasEnoughMembers(pin))
@@ -73,7 +73,7 @@ final class PinRestorer {
                 : pin;
     }
 
-    /** Writes the result of {@link #adapt}, allocated again if its peers do not suit its replication factors. */
+    /** Writes the result of {@link #adapt}, reallocated if its peers do not suit its replication factors. */
     CompletionStage<Pin> put(Pin pin, @Nullable Pin stored) {
         return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
             PinAllocator.Allocated placed = hasEnoughMembers(pin) && !isReduced(pin, stored) ? null : placed(pin);
@@ -89,7 +89,7 @@ final class PinRestorer {
                 && max < pin.allocations().size();
     }
 
-    /** Removes a pin, whatever belongs to it: that is a pin of its own. */
+    /** Removes a single pin. The shards of a meta pin are pins of their own and are removed separately. */
     CompletionStage<Pin> remove(Pin pin) {
         return calls.call(() -> writer.logUnpin(pin));
     }
@@ -107,7 +107,7 @@ final class PinRestorer {
                 >= pin.options().replicationMin();
     }
 
-    /** Null if there are too few peers. */
+    /** Reallocates a pin; returns null if there are too few peers. */
     private PinAllocator.@Nullable Allocated placed(Pin pin) {
         try {
             return allocator.allocate(pin, pin, Set.of(), settings());

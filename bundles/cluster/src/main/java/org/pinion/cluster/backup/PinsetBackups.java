@@ -50,8 +50,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the pin set now and then into numbered files, the newest of which is number 0. Each is read again before it counts, and
- * takes no number when nothing has changed, so that the old ones stay.
+ * Backs up the pin set periodically into numbered files, of which number 0 is the newest. A backup is read back before
+ * it replaces anything. An unchanged pin set does not rotate the files, so older backups are not pushed out by
+ * identical ones.
  */
 final class PinsetBackups implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -90,7 +91,7 @@ final class PinsetBackups implements ProblemSource {
         });
     }
 
-    /** The next copy is due one interval after the last one, whenever that was, but not in the rush of a start. */
+    /** The next backup is due one interval after the last, even across a restart, but not right at startup. */
     private void scheduleNext() {
         next.cancel();
         Duration interval = planned.interval();
@@ -124,8 +125,8 @@ final class PinsetBackups implements ProblemSource {
             String reason = e instanceof IOException
                     ? e.toString()
                     : ClusterException.of(e).getMessage();
-            failure = "no copy of the pin set could be made in " + planned.folder() + ": " + reason
-                    + "; the older ones are still there";
+            failure = "the backup of the pin set failed in " + planned.folder() + ": " + reason
+                    + "; earlier backups are intact";
             LOG.warn("{}", failure);
         }
         next = lane.schedule(planned.interval(), this::runScheduled);
@@ -135,7 +136,7 @@ final class PinsetBackups implements ProblemSource {
         return folder.get().root().resolve(planned.folder()).resolve("pins." + number + ".jsonl.gz");
     }
 
-    /** Makes one copy, unless there are no pins. */
+    /** Writes one backup, unless the pin set is empty. */
     void backUp() throws IOException {
         Path newest = file(0);
         Path part = newest.resolveSibling("pins.part");
@@ -165,7 +166,7 @@ final class PinsetBackups implements ProblemSource {
         }
     }
 
-    /** Those of a time when more were kept. */
+    /** Removes the backups that are left from a higher {@code keep} setting. */
     private void removeBeyond(int keep) throws IOException {
         for (int i = keep; Files.deleteIfExists(file(i)); i++) {
             LOG.debug("removed backup {}", i);

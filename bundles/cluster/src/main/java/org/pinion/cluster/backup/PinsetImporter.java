@@ -42,13 +42,13 @@ import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
 
-/** Imports saved pins: those that differ from the present pin set are written, many at a time. */
+/** Imports saved pins. Only those that differ from the current pin set are written, many of them concurrently. */
 final class PinsetImporter implements PinsetImport {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
     private static final int AT_ONCE = 2048;
     /** Each move asks the holders for their status. */
     private static final int MOVES_AT_ONCE = 64;
-    /** A replacing import remembers 8 bytes of each pin. */
+    /** An import that replaces the pin set keeps 8 bytes of each pin in memory. */
     private static final int MAX_REPLACED = 8_000_000;
 
     private final Executors executors;
@@ -70,7 +70,7 @@ final class PinsetImporter implements PinsetImport {
         return new Run(pins, wishes);
     }
 
-    /** One import. For one thread. */
+    /** One import. Not thread-safe. */
     private final class Run implements Cursor<Progress> {
         private final InputStream source;
         private final Wishes wishes;
@@ -110,7 +110,7 @@ final class PinsetImporter implements PinsetImport {
                 }
                 finish();
                 if (wishes.replace() && !removing) {
-                    // only now: nothing is removed when the new pins could not be written
+                    // Removal comes last, so that nothing is removed if the new pins could not be written.
                     removing = true;
                     all.close();
                     pins = state.get().list(null);
@@ -128,12 +128,12 @@ final class PinsetImporter implements PinsetImport {
             PinFile read = read();
             file = read;
             if (read.size() == 0) {
-                throw bad("there is no pin in it"
+                throw bad("the input contains no pins"
                         + (read.leftOut() > 0 ? ": " + read.reasons().get(0) : "") + "; nothing was changed");
             }
             if (wishes.replace()) {
                 if (read.size() > MAX_REPLACED) {
-                    throw bad("it has " + read.size() + " pins, and an import that replaces the pin set takes "
+                    throw bad("the input has " + read.size() + " pins, and an import that replaces the pin set takes at most "
                             + MAX_REPLACED + "; stop the peer and use: ipfs-cluster-service state import");
                 }
                 kept = new Fingerprints((int) read.size());
@@ -165,7 +165,7 @@ final class PinsetImporter implements PinsetImport {
 
         private ClusterException stopped(ClusterException cause) {
             String text = "the import stopped after " + (added + changed + removed) + " changes: " + cause.getMessage()
-                    + "; the same import again goes on from there";
+                    + "; run the same import again to resume it";
             return new ClusterException(cause.code(), text, cause);
         }
 
@@ -248,8 +248,8 @@ final class PinsetImporter implements PinsetImport {
     }
 
     /**
-     * Which CIDs there are, by 8 bytes of each. Of a million pins that are to go, one that looks like one of a million others
-     * stays, once in 18 million times.
+     * A set of CIDs that stores an 8-byte hash of each. A collision keeps a pin that should be removed: with a million
+     * pins to remove and a million to keep, that happens in one of 18 million imports.
      */
     static final class Fingerprints {
         static final Fingerprints NONE = new Fingerprints(0);

@@ -21,27 +21,27 @@ import java.util.concurrent.TimeoutException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Waits on lanes and workers that may block. */
+/** Bounded waits for a stage, for lanes and workers that may block. */
 public final class BlockingWaits {
     private static final Duration WRITE = Duration.ofMinutes(1);
 
     private BlockingWaits() {}
 
-    /** Waits for a change of the pin set. */
+    /** Waits for a write to the pin set, for at most a minute. */
     public static <T> T awaitWrite(CompletionStage<T> stage) {
         return await(stage, WRITE);
     }
 
     /**
-     * The result of a stage.
+     * Returns the result of a stage.
      *
-     * @throws ClusterException if it failed, or is not there in time
+     * @throws ClusterException if the stage fails or times out
      */
     public static <T> T await(CompletionStage<T> stage, Duration atMost) {
         try {
             return stage.toCompletableFuture().get(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new ClusterException(ErrorCode.TIMEOUT, "no answer within " + atMost.toSeconds() + " s", e);
+            throw new ClusterException(ErrorCode.TIMEOUT, "no response within " + atMost.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw ClusterException.of(e);
         } catch (InterruptedException e) {

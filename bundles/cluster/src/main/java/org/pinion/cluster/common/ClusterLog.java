@@ -24,7 +24,7 @@ import org.pinion.spi.config.GoDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The lines of the log that operators and programs rely on; texts of the reference. */
+/** The log lines that operators and programs rely on. Those that the reference also writes keep its wording. */
 public final class ClusterLog {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
 
@@ -63,7 +63,7 @@ public final class ClusterLog {
     }
 
     public static void consensusFailed(String reason) {
-        LOG.error("consensus does not get ready: {}", reason);
+        LOG.error("consensus failed to become ready: {}", reason);
     }
 
     public static void bootstrapping(Multiaddr address) {
@@ -83,11 +83,11 @@ public final class ClusterLog {
     }
 
     public static void problemLasts(String code, Duration lasted, String text) {
-        LOG.warn("problem {} for {} now: {}", code, format(lasted), text);
+        LOG.warn("problem {} persists after {}: {}", code, format(lasted), text);
     }
 
     public static void problemEnded(String code, Duration lasted) {
-        LOG.info("problem {} is over after {}", code, format(lasted));
+        LOG.info("problem {} resolved after {}", code, format(lasted));
     }
 
     private static String format(Duration lasted) {

@@ -24,14 +24,14 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.informer.Informer;
 
-/** All informers of this peer. Any thread. */
+/** The registry of this peer's informers. Any thread. */
 @Component(name = "org.pinion.cluster.Informers", service = Informers.class)
 public final class Informers {
     private final List<Informer> all = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Runnable settingsListener = () -> {};
 
-    /** None is there yet. */
+    /** Creates an empty registry. */
     @Activate
     public Informers() {}
 
@@ -39,25 +39,28 @@ public final class Informers {
         return all;
     }
 
-    /** Calls {@code listener} after one came or went. */
+    /** Calls {@code listener} after an informer was added or removed. */
     public void listen(Runnable listener) {
         listeners.add(listener);
     }
 
-    /** Calls {@code listener} after one took other settings: what it says may differ now. There is one listener. */
+    /**
+     * Calls {@code listener} after the settings of an informer changed, which may change its readings. Replaces the
+     * previous listener.
+     */
     public void whenSettingsChange(Runnable listener) {
         settingsListener = listener;
     }
 
-    /** Calls nobody any more. */
+    /** Removes all listeners. */
     public void forgetListeners() {
         listeners.clear();
         settingsListener = () -> {};
     }
 
     @Reference(policy = DYNAMIC, policyOption = GREEDY, cardinality = MULTIPLE, unbind = "remove", updated = "changed")
-    public void add(Informer came) {
-        all.add(came);
+    public void add(Informer added) {
+        all.add(added);
         listeners.forEach(Runnable::run);
     }
 
@@ -65,8 +68,8 @@ public final class Informers {
         settingsListener.run();
     }
 
-    public void remove(Informer gone) {
-        all.remove(gone);
+    public void remove(Informer removed) {
+        all.remove(removed);
         listeners.forEach(Runnable::run);
     }
 }

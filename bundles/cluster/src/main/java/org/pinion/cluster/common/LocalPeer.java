@@ -22,18 +22,18 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /**
- * What every class here starts from. Each asks it for the parts that it uses, and keeps them in fields.
+ * This peer and its components. Classes take it in their constructors and keep the parts that they use in fields.
  *
- * @param id this peer
+ * @param id the id of this peer
  * @param executors threads and time
- * @param workers for what waits for other peers or for parts
+ * @param workers the pool for calls that wait for other peers or for components
  * @param parts the other components of this peer
- * @param informers all of them
- * @param problems what is wrong with this peer
+ * @param informers the registry of informers
+ * @param problems the registry of problem sources
  */
 public record LocalPeer(
         PeerId id, Executors executors, Workers workers, Parts parts, Informers informers, ProblemSources problems) {
-    private static final String CLUSTER = "(pinion.host=cluster)"; // the IPFS node may have another host
+    private static final String CLUSTER = "(pinion.host=cluster)"; // the IPFS node may register a second host
 
     public <T> Part<T> part(Class<T> type) {
         return parts.of(type);

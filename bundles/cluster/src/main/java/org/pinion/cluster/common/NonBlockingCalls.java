@@ -26,8 +26,8 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 
 /**
- * Begins what gives a stage without blocking who asks for it: at once while the parts that it needs are there, else on a
- * worker, which may wait for them.
+ * Starts asynchronous operations without blocking the caller. An operation starts in the caller's thread if the
+ * components that it needs are available, and otherwise on a worker, which may wait for them.
  */
 public final class NonBlockingCalls {
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -41,11 +41,11 @@ public final class NonBlockingCalls {
         this.parts = List.of(parts);
     }
 
-    /** What the flow throws is the stage's failure. */
+    /** Starts an operation. An exception that it throws becomes the failure of the returned stage. */
     public <T> CompletionStage<T> call(Supplier<? extends CompletionStage<T>> flow) {
         for (Part<?> part : parts) {
             if (part.now() == null) {
-                return workers.call("too many calls wait for " + part.name(), () -> invoke(flow))
+                return workers.call("too many calls are waiting for " + part.name(), () -> invoke(flow))
                         .thenCompose(stage -> stage);
             }
         }
@@ -53,8 +53,8 @@ public final class NonBlockingCalls {
     }
 
     /**
-     * As {@link #call}, and begins again while the flow fails for what is over soon, for as long as a part that is away is
-     * waited for. Holds no thread meanwhile.
+     * Like {@link #call}, but retries a transient failure for about as long as a missing component is waited for. Holds
+     * no thread between the attempts.
      */
     public <T> CompletionStage<T> callWithRetry(
             Predicate<ClusterException> isOverSoon, Supplier<? extends CompletionStage<T>> flow) {
@@ -72,7 +72,7 @@ public final class NonBlockingCalls {
         }
         return new CompletableFuture<@Nullable Void>()
                 .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(none -> workers.call("too many calls wait", () -> invoke(flow)))
+                .thenCompose(none -> workers.call("too many calls are waiting for a retry", () -> invoke(flow)))
                 .thenCompose(stage -> stage)
                 .exceptionallyCompose(next -> retry(tries - 1, isOverSoon, flow, next));
     }

@@ -27,7 +27,7 @@ import org.pinion.spi.part.Part;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets listeners hear of changes of the pin set, whatever consensus makes them. Any thread. */
+/** Writes to the pin set through the consensus component, and reports each write to metrics and tracing. Any thread. */
 public final class PinsetWriter {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
 

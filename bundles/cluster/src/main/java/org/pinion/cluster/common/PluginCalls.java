@@ -18,16 +18,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls components that others may have written: whatever they do wrong is a failed call. */
+/** Calls components that may come from third-party bundles, and turns their misbehaviour into a failed future. */
 public final class PluginCalls {
     private PluginCalls() {}
 
-    /** The answer of a component; failed as well when it throws, or gives no future. */
+    /** Returns the component's result. The future also fails if the component throws or returns null. */
     public static <T> CompletableFuture<T> call(Supplier<? extends @Nullable CompletionStage<T>> call) {
         try {
             CompletionStage<T> answer = call.get();
             return answer == null
-                    ? CompletableFuture.failedFuture(new IllegalStateException("it returns null"))
+                    ? CompletableFuture.failedFuture(new IllegalStateException("it returned null"))
                     : answer.toCompletableFuture();
         } catch (RuntimeException | LinkageError e) {
             return CompletableFuture.failedFuture(e);

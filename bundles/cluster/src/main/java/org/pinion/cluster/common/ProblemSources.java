@@ -37,7 +37,7 @@ import org.pinion.spi.monitor.AlertListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everybody in this peer who knows what is wrong with it, and everybody who wants to hear of it. Any thread. */
+/** The registry of this peer's problem sources, reachability sources and alert listeners. Any thread. */
 @Component(name = "org.pinion.cluster.ProblemSources", service = ProblemSources.class)
 public final class ProblemSources {
     /** The name under which the reachability of the cluster host is reported. */
@@ -50,39 +50,39 @@ public final class ProblemSources {
     private final Set<ProblemSource> failed = ConcurrentHashMap.newKeySet();
     private final List<AlertListener> listeners = new CopyOnWriteArrayList<>();
 
-    /** Nobody is there yet. */
+    /** Creates an empty registry. */
     @Activate
     public ProblemSources() {}
 
     @Reference(policy = DYNAMIC, policyOption = GREEDY, cardinality = MULTIPLE, unbind = "unsetSource")
-    public void setSource(ProblemSource came) {
-        sources.add(came);
+    public void setSource(ProblemSource added) {
+        sources.add(added);
     }
 
-    public void unsetSource(ProblemSource gone) {
-        sources.remove(gone);
-        failed.remove(gone);
+    public void unsetSource(ProblemSource removed) {
+        sources.remove(removed);
+        failed.remove(removed);
     }
 
     @Reference(policy = DYNAMIC, policyOption = GREEDY, cardinality = MULTIPLE, unbind = "unsetHost")
-    public void setHost(ReachSource came) {
-        hosts.add(came);
+    public void setHost(ReachSource added) {
+        hosts.add(added);
     }
 
-    void unsetHost(ReachSource gone) {
-        hosts.remove(gone);
+    void unsetHost(ReachSource removed) {
+        hosts.remove(removed);
     }
 
     @Reference(policy = DYNAMIC, policyOption = GREEDY, cardinality = MULTIPLE, unbind = "unsetListener")
-    public void setListener(AlertListener came) {
-        listeners.add(came);
+    public void setListener(AlertListener added) {
+        listeners.add(added);
     }
 
-    void unsetListener(AlertListener gone) {
-        listeners.remove(gone);
+    void unsetListener(AlertListener removed) {
+        listeners.remove(removed);
     }
 
-    /** What is wrong now, the eldest first. */
+    /** The current problems, oldest first. */
     public List<Problem> all() {
         List<Problem> all = new ArrayList<>();
         for (ProblemSource source : sources) {
@@ -91,7 +91,7 @@ public final class ProblemSources {
             } catch (RuntimeException e) {
                 String name = source.getClass().getName();
                 if (failed.add(source)) {
-                    LOG.warn("{} cannot say what is wrong, which is not told again: {}", name, e.toString());
+                    LOG.warn("problem source {} failed; further failures are not logged: {}", name, e.toString());
                 }
             }
         }
@@ -99,7 +99,7 @@ public final class ProblemSources {
         return all;
     }
 
-    /** By code; several problems of one kind are one, as old as the eldest. */
+    /** The current problems by code. Problems with the same code are merged and keep the earliest start. */
     public SortedMap<String, Problem> byCode() {
         SortedMap<String, Problem> byCode = new TreeMap<>();
         all().forEach(problem -> byCode.merge(
@@ -111,19 +111,19 @@ public final class ProblemSources {
         return byCode;
     }
 
-    /** Whether others can reach this peer, by its networks. */
+    /** The reachability of this peer on each of its networks. */
     public SortedMap<String, Reach> reach() {
         SortedMap<String, Reach> all = new TreeMap<>();
         hosts.forEach(host -> all.put(host.network(), host.reach()));
         return all;
     }
 
-    /** Whether others can reach its cluster host, one line; empty when nobody knows. */
+    /** One line on the reachability of the cluster host; empty if it is unknown. */
     public String reachability() {
         return reach().getOrDefault(CLUSTER_NETWORK, Reach.UNKNOWN).text();
     }
 
-    /** What the other members should hear of. */
+    /** The problems to announce to the other members: all but those that every member detects by itself. */
     public SortedMap<String, Problem> forPings() {
         SortedMap<String, Problem> all = byCode();
         all.remove(ProblemCodes.CLOCKS_APART);

@@ -39,11 +39,11 @@ import org.pinion.spi.part.Part;
 
 /**
  * Reports peer ids that two processes use at once. Such processes cannot connect to each other, but both connect to the
- * other members, which ask on each connection which process answers. A restart or a change of address raises no alarm,
- * because the old connection does not answer. {@link #check} and the fields belong to the lane.
+ * other members, which ask on each connection which process responds. A restart or a change of address raises no alarm,
+ * because the old connection does not respond. {@link #check} and the fields belong to the lane.
  */
 final class DuplicateIdentities implements ProblemSource {
-    /** A process can change its addresses between two answers, so one finding is not enough. */
+    /** A process can change its addresses between two responses, so one finding is not enough. */
     private static final int FINDINGS_NEEDED = 2;
 
     private static final int PEERS_PER_ROUND = 8;
@@ -140,7 +140,8 @@ final class DuplicateIdentities implements ProblemSource {
                     distinct.get(0).remoteAddress() + " and " + distinct.get(1).remoteAddress();
         } else {
             check.findings = 0;
-            // an instance id that got lost leaves only the addresses, which two containers can have in common
+            // Without the instance id only the addresses are left to compare, and two containers can have the same
+            // ones.
             boolean comparable = answers.values().stream()
                             .map(ProcessFingerprint::instance)
                             .distinct()

@@ -42,12 +42,12 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 
-/** Readiness, metrics, alerts and garbage collection. */
+/** Implements {@link Health}: readiness, problems, metrics, alerts and garbage collection. */
 final class HealthService implements Health {
-    /** Garbage collection of a large repository takes its time. */
+    /** Garbage collection of a large repository is slow. */
     private static final Duration GC_TIMEOUT = Duration.ofHours(1);
 
-    /** Blocks of all peers that an answer names. */
+    /** The most removed blocks that one response lists for all peers together. */
     private static final int MAX_LISTED_BLOCKS = 2 * RepoGc.MOST_NAMED;
 
     private final PeerId self;
@@ -113,7 +113,7 @@ final class HealthService implements Health {
 
     @Override
     public CompletionStage<RepoGc> collectGarbageLocal() {
-        return workers.call("too many calls at once", this::collect);
+        return workers.call("too many concurrent calls", this::collect);
     }
 
     private RepoGc collect() {
@@ -136,7 +136,7 @@ final class HealthService implements Health {
             if (keys.isEmpty()) {
                 throw broken;
             }
-            error = String.valueOf(broken.getMessage()); // what is gone is gone, and told
+            error = String.valueOf(broken.getMessage()); // the blocks that were removed before the failure are still reported
         }
         return new RepoGc(self, config.get().settings().peername(), keys, error, more, heldBack);
     }
@@ -156,7 +156,7 @@ final class HealthService implements Health {
         CompletionStage<RepoGc> one = member.equals(self)
                 ? collectGarbageLocal()
                 : rpc.call(client -> client.call(member, RpcMethods.CLUSTER_REPO_GC_LOCAL, null, GC_TIMEOUT))
-                        .thenApply(answer -> answer == null ? failed(member, "empty answer") : answer);
+                        .thenApply(answer -> answer == null ? failed(member, "empty response") : answer);
         return one.handle((result, failure) -> {
             if (failure == null) {
                 int named = results.stream()

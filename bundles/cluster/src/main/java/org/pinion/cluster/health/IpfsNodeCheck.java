@@ -22,9 +22,9 @@ import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 
-/** Whether this peer's IPFS node answers. Any thread. */
+/** Reports a problem when this peer's IPFS node does not respond. Any thread. */
 final class IpfsNodeCheck implements ProblemSource {
-    /** A node that is started again is no problem. */
+    /** Long enough for the node to restart without raising a problem. */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(20);
 
     private final IpfsIdCache node;
@@ -41,7 +41,7 @@ final class IpfsNodeCheck implements ProblemSource {
         return problem.look(
                 error.isEmpty()
                         ? null
-                        : "the IPFS node of this peer does not answer, nothing is pinned here until it does: " + error
+                        : "the IPFS node of this peer is unreachable, so nothing is pinned here: " + error
                                 + "; start it, or correct its address in service.json");
     }
 }

@@ -31,9 +31,9 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/** Living members that get no new pins because a metric of theirs is missing. For one thread. */
+/** Finds live members that get no new pins because one of their metrics is missing. Not thread-safe. */
 final class MissingMetrics {
-    /** A peer that comes tells of itself before it has measured. */
+    /** A peer that starts sends its first ping before its first metrics. */
     static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
     private final Executors executors;
@@ -51,7 +51,7 @@ final class MissingMetrics {
         eligibility = new AllocationEligibility(peer);
     }
 
-    /** What is wrong with whom, in words. */
+    /** The members that have lacked a metric for longer than the grace period, each with the text of the problem. */
     Map<PeerId, String> check() {
         Map<PeerId, String> missing = missing();
         long now = executors.nanoTime();
@@ -85,8 +85,8 @@ final class MissingMetrics {
                             peer -> missing.putIfAbsent(
                                     peer,
                                     "its metric " + name
-                                            + " is missing, so it gets no new pins; look into its log for the"
-                                            + " informer that fails, or take the metric out of allocator.balanced.allocate_by"));
+                                            + " is missing, so it gets no new pins; check its log for the"
+                                            + " informer that fails, or remove the metric from allocator.balanced.allocate_by"));
         }
         return missing;
     }

@@ -39,8 +39,8 @@ import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.state.PinState;
 
 /**
- * Waits for consensus, then for the IPFS node, then for whatever else a peer needs, and tells once that the peer is ready.
- * Fields belong to the lane.
+ * Waits for consensus, then for the IPFS node, then for the other required components, and reports once that the peer
+ * is ready. Fields belong to the lane.
  */
 final class PeerReadiness {
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -64,7 +64,7 @@ final class PeerReadiness {
     private volatile String waitsFor = "consensus is not ready yet";
 
     /**
-     * Nothing was asked yet.
+     * Checks nothing until {@link #partsChanged}.
      *
      * @param whenReady called once, in this object's lane
      */
@@ -88,12 +88,12 @@ final class PeerReadiness {
         lane = executors.lane("cluster.ready", MAX_QUEUED);
     }
 
-    /** Whether the peer was ready once. */
+    /** Whether the peer has ever been ready. */
     boolean wasReady() {
         return ready;
     }
 
-    /** What is missing now. */
+    /** The reasons why the peer is not ready now; empty if it is ready. */
     List<String> missing() {
         List<String> missing = new ArrayList<>();
         unavailable().forEach(part -> missing.add(part.name() + " is not available"));
@@ -109,7 +109,10 @@ final class PeerReadiness {
         return missing;
     }
 
-    /** What a working peer needs and does not have; another consensus and tracker may do without a datastore. */
+    /**
+     * The required components that are unavailable. The datastore counts only once it was seen, because a third-party
+     * consensus and tracker may need none.
+     */
     private List<Part<?>> unavailable() {
         List<Part<?>> away = new ArrayList<>();
         for (Part<?> part : needed) {
@@ -125,7 +128,7 @@ final class PeerReadiness {
         return away;
     }
 
-    /** Some part came or went. */
+    /** Called when a component was added, removed or replaced. */
     void partsChanged() {
         if (!ready) {
             lane.execute(this::advance);
@@ -142,7 +145,7 @@ final class PeerReadiness {
         }
     }
 
-    /** Both answered: as soon as nothing else is missing the peer is ready. */
+    /** Consensus and the IPFS node have responded, so the peer is ready as soon as no component is missing. */
     private void finish() {
         if (!ready && unavailable().isEmpty()) {
             ready = true;
@@ -167,7 +170,7 @@ final class PeerReadiness {
                                 String.valueOf(ClusterException.of(failure).getMessage()));
                     } else {
                         consensusReady = true;
-                        waitsFor = "the IPFS node has not answered yet";
+                        waitsFor = "the IPFS node has not responded yet";
                         ClusterLog.members(self, consensus.peers());
                         askIpfs();
                     }

@@ -22,21 +22,21 @@ import java.util.Map;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
- * Which problems began, last, and are over. One that comes and goes within {@link #QUIET_PERIOD} is one that lasts. Pure; not for
- * several threads.
+ * Turns the results of periodic checks into events: a problem began, persists, or is over. A problem that disappears
+ * and recurs within {@link #QUIET_PERIOD} counts as one. No I/O; not thread-safe.
  */
 final class ProblemDebouncer {
-    /** How often one that lasts is told again. */
+    /** The interval at which a persisting problem is reported again. */
     static final Duration REPEAT = Duration.ofMinutes(1);
-    /** How long one has to be away until it is over. */
+    /** How long a problem has to be absent before it is over. */
     static final Duration QUIET_PERIOD = Duration.ofSeconds(30);
 
     private final Map<ProblemKey, Episode> episodes = new HashMap<>();
 
-    /** One kind of problem of one peer. */
+    /** Identifies a problem by its peer and its code. */
     record ProblemKey(PeerId peer, String code) {}
 
-    /** What there is to tell of a problem. */
+    /** The kind of an event. */
     enum Step {
         BEGAN,
         LASTS,
@@ -44,10 +44,10 @@ final class ProblemDebouncer {
     }
 
     /**
-     * Something to tell.
+     * An event to report.
      *
-     * @param text the problem as it was seen last
-     * @param lasted time since it began
+     * @param text the latest text of the problem
+     * @param lasted the time since the problem began
      */
     record Change(Step step, ProblemKey key, String text, Duration lasted) {}
 
@@ -64,19 +64,19 @@ final class ProblemDebouncer {
     }
 
     /**
-     * One look.
+     * Takes the result of one round of checks and returns the events that follow from it.
      *
-     * @param there all problems that there are now, with their texts
-     * @param nowNanos the time on a clock that only goes forward
+     * @param current all current problems, with their texts
+     * @param nowNanos the time of a monotonic clock
      */
-    List<Change> update(Map<ProblemKey, String> there, long nowNanos) {
+    List<Change> update(Map<ProblemKey, String> current, long nowNanos) {
         List<Change> changes = new ArrayList<>();
-        there.forEach((trouble, text) -> {
-            Episode episode = episodes.get(trouble);
+        current.forEach((key, text) -> {
+            Episode episode = episodes.get(key);
             Step step = null;
             if (episode == null) {
                 episode = new Episode(nowNanos);
-                episodes.put(trouble, episode);
+                episodes.put(key, episode);
                 step = Step.BEGAN;
             } else if (nowNanos - episode.reportedNanos >= REPEAT.toNanos()) {
                 episode.reportedNanos = nowNanos;
@@ -85,14 +85,14 @@ final class ProblemDebouncer {
             episode.seenNanos = nowNanos;
             episode.text = text;
             if (step != null) {
-                changes.add(new Change(step, trouble, text, Duration.ofNanos(nowNanos - episode.beganNanos)));
+                changes.add(new Change(step, key, text, Duration.ofNanos(nowNanos - episode.beganNanos)));
             }
         });
         Iterator<Map.Entry<ProblemKey, Episode>> all = episodes.entrySet().iterator();
         while (all.hasNext()) {
             Map.Entry<ProblemKey, Episode> entry = all.next();
             Episode episode = entry.getValue();
-            if (!there.containsKey(entry.getKey()) && nowNanos - episode.seenNanos >= QUIET_PERIOD.toNanos()) {
+            if (!current.containsKey(entry.getKey()) && nowNanos - episode.seenNanos >= QUIET_PERIOD.toNanos()) {
                 all.remove();
                 Duration lasted = Duration.ofNanos(episode.seenNanos - episode.beganNanos);
                 changes.add(new Change(Step.OVER, entry.getKey(), episode.text, lasted));

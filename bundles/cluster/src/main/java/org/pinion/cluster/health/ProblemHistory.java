@@ -27,9 +27,9 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 
-/** Problems of all peers as they are and were. One thread writes, any reads. */
+/** The current and past problems of all peers. One thread writes, any thread reads. */
 final class ProblemHistory implements ClusterHealth {
-    /** Problems that are over and still remembered. */
+    /** The number of resolved problems that are remembered. */
     static final int MAX_PAST = 1000;
 
     private final Map<ProblemKey, ClusterProblem> open = new HashMap<>();
@@ -38,26 +38,26 @@ final class ProblemHistory implements ClusterHealth {
     private volatile List<ClusterProblem> past = List.of();
 
     /**
-     * One look.
+     * Records the result of one round of checks.
      *
-     * @param there all problems that there are now, with their texts
+     * @param current all current problems, with their texts
      * @param since when they began, where that is known
-     * @param names gives the names of peers
-     * @param changes what this look changed
+     * @param names returns the name of a peer
+     * @param changes what changed in this round
      */
     void update(
-            Map<ProblemKey, String> there,
+            Map<ProblemKey, String> current,
             Map<ProblemKey, Instant> since,
             Function<PeerId, String> names,
             List<Change> changes,
             Instant now) {
         for (Change change : changes) {
-            ProblemKey trouble = change.key();
+            ProblemKey key = change.key();
             if (change.step() == ProblemDebouncer.Step.BEGAN) {
-                Instant began = since.getOrDefault(trouble, now);
-                open.put(trouble, new ClusterProblem(trouble.peer(), "", trouble.code(), change.text(), began, null));
+                Instant began = since.getOrDefault(key, now);
+                open.put(key, new ClusterProblem(key.peer(), "", key.code(), change.text(), began, null));
             } else if (change.step() == ProblemDebouncer.Step.OVER) {
-                ClusterProblem ended = open.remove(trouble);
+                ClusterProblem ended = open.remove(key);
                 if (ended != null) {
                     resolved.addFirst(ended);
                 }
@@ -66,9 +66,9 @@ final class ProblemHistory implements ClusterHealth {
         while (resolved.size() > MAX_PAST) {
             resolved.removeLast();
         }
-        // one that is away for a moment has ended, until it is back
-        open.replaceAll((trouble, known) -> {
-            String text = there.get(trouble);
+        // A problem that is absent in this round is shown as ended until it recurs.
+        open.replaceAll((key, known) -> {
+            String text = current.get(key);
             Instant until = text != null ? null : known.until() == null ? now : known.until();
             return new ClusterProblem(
                     known.peer(),

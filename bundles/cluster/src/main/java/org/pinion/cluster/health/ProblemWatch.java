@@ -46,8 +46,8 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
 /**
- * Makes known what is wrong: with this peer in the log, as an alert and in its pings; with others, who say it in theirs,
- * as an alert. Fields belong to the lane.
+ * Runs the checks periodically and reports the problems that they find. This peer's problems go to the log, to alerts
+ * and into its pings; those of other peers go to the log and to alerts. Fields belong to the lane.
  */
 final class ProblemWatch {
     static final Duration ROUND = Duration.ofSeconds(5);
@@ -76,7 +76,7 @@ final class ProblemWatch {
     private Set<String> announced = Set.of();
 
     /**
-     * Looks at nothing yet.
+     * Checks nothing until {@link #start}.
      *
      * @param pingNow sends this peer's problems to the others
      */
@@ -137,7 +137,10 @@ final class ProblemWatch {
                 : directory.lastPing(peer).peername();
     }
 
-    /** What others do not say of themselves: because they are away, of another make, or do not know it. */
+    /**
+     * Adds the problems that peers do not announce, because they are offline, run the reference, or cannot know of
+     * them.
+     */
     private void addObserved(Map<ProblemKey, String> all, Map<ProblemKey, Instant> since) {
         fullPeers.full().forEach(peer -> all.putIfAbsent(new ProblemKey(peer, ProblemCodes.DISK_FULL), FullPeers.TEXT));
         missingMetrics.check().forEach((peer, text) -> {
@@ -146,7 +149,7 @@ final class ProblemWatch {
             }
         });
         unreachable.current().forEach((peer, when) -> {
-            all.put(new ProblemKey(peer, ProblemCodes.PEER_AWAY), unreachable.text());
+            all.put(new ProblemKey(peer, ProblemCodes.PEER_AWAY), unreachable.text(when));
             since.put(new ProblemKey(peer, ProblemCodes.PEER_AWAY), when);
         });
         if (host.now() instanceof RoutedHost routed) {
@@ -157,7 +160,7 @@ final class ProblemWatch {
 
     private void addAnnounced(Metric ping, Map<ProblemKey, String> all, Map<ProblemKey, Instant> since) {
         PeerId peer = ping.peer();
-        // most pings say nothing of the kind, so that they need not be read
+        // Most pings announce no problems and need not be parsed.
         if (!peer.equals(self) && ping.value().contains(PingValue.PROBLEMS) && all.size() < MAX_FOREIGN) {
             PingValue said = PingValue.parse(ping.value());
             said.problems().forEach((code, text) -> all.put(new ProblemKey(peer, code), text));
@@ -166,38 +169,38 @@ final class ProblemWatch {
     }
 
     private void report(Change change) {
-        ProblemKey trouble = change.key();
-        boolean own = trouble.peer().equals(self);
+        ProblemKey key = change.key();
+        boolean own = key.peer().equals(self);
         if (own) {
             switch (change.step()) {
-                case BEGAN -> ClusterLog.problemBegan(trouble.code(), change.text());
-                case LASTS -> ClusterLog.problemLasts(trouble.code(), change.lasted(), change.text());
-                case OVER -> ClusterLog.problemEnded(trouble.code(), change.lasted());
+                case BEGAN -> ClusterLog.problemBegan(key.code(), change.text());
+                case LASTS -> ClusterLog.problemLasts(key.code(), change.lasted(), change.text());
+                case OVER -> ClusterLog.problemEnded(key.code(), change.lasted());
             }
         }
-        // that pings stopped is an alert already
-        if (change.step() == ProblemDebouncer.Step.BEGAN && !trouble.code().equals(ProblemCodes.PEER_AWAY)) {
+        // The monitor has already raised an alert for pings that stopped.
+        if (change.step() == ProblemDebouncer.Step.BEGAN && !key.code().equals(ProblemCodes.PEER_AWAY)) {
             if (!own) {
-                ClusterLog.problemOf(trouble.peer(), trouble.code(), change.text());
+                ClusterLog.problemOf(key.peer(), key.code(), change.text());
             }
             Instant now = executors.clock().instant();
             long nanos = Metric.unixNanos(now);
-            Metric metric = new Metric(trouble.code(), trouble.peer(), change.text(), nanos, true, 0, false, nanos);
+            Metric metric = new Metric(key.code(), key.peer(), change.text(), nanos, true, 0, false, nanos);
             problems.notifyListeners(new Alert(metric, now));
         }
     }
 
-    /** What is known of all peers. */
+    /** The current and past problems of all peers. */
     ClusterHealth history() {
         return history;
     }
 
-    /** Who hears of pings that stopped. */
+    /** The listener for alerts about pings that stopped. */
     UnreachablePeers unreachable() {
         return unreachable;
     }
 
-    /** Who counts the copies of pins. */
+    /** The check that counts the copies of pins. */
     ReplicaCountCheck replicaCounts() {
         return replicaCounts;
     }

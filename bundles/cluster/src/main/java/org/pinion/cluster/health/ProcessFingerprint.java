@@ -29,7 +29,7 @@ import org.pinion.libp2p.api.MessageWriter;
 import org.pinion.libp2p.api.Stream;
 
 /**
- * What tells the process at the other end of a connection from another process with the same peer id.
+ * Distinguishes the process at the other end of a connection from another process with the same peer id.
  *
  * @param instance the random id that the process returns on {@link #PROTOCOL}; empty if it does not serve that
  * @param addresses the listen addresses that it returns on identify, in their binary form
@@ -58,7 +58,7 @@ record ProcessFingerprint(String instance, Set<ByteBuffer> addresses) {
         return !addresses.containsAll(other.addresses) && !other.addresses.containsAll(addresses);
     }
 
-    /** Asks on this very connection; fails if identify is not answered on it. */
+    /** Requests the fingerprint on this particular connection; fails if identify gets no response on it. */
     static CompletableFuture<ProcessFingerprint> of(Connection connection) {
         CompletableFuture<String> instance = firstMessage(connection, PROTOCOL)
                 .handle((message, failure) -> failure == null ? new String(message, StandardCharsets.UTF_8) : "");

@@ -27,10 +27,10 @@ import org.pinion.spi.health.Reach;
 import org.pinion.spi.health.ReachSource;
 import org.pinion.spi.part.Part;
 
-/** Whether members outside this peer's network can reach its cluster host. Any thread. */
+/** Reports whether peers outside this peer's network can reach its cluster host. Any thread. */
 final class ReachabilityCheck implements ReachSource, ProblemSource {
 
-    /** A relay may be found, or a router restart. */
+    /** Long enough to get a relay reservation, or for a router to restart. */
     private static final Duration GRACE_PERIOD = Duration.ofMinutes(5);
 
     private final Part<Host> host;

@@ -16,7 +16,7 @@ package org.pinion.cluster.health;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.ClusterConfig;
 
-/** Says in the text of a problem what happens to the pins of an offline peer under this peer's settings. */
+/** Explains in the text of a problem what happens to the pins of an offline peer under this peer's settings. */
 final class RepinningAdvice {
     private RepinningAdvice() {}
 

@@ -33,10 +33,13 @@ import org.pinion.spi.state.PinState;
  * that is larger than a slice is counted slice by slice. Blocks; not thread-safe.
  */
 final class ReplicaCensus {
-    /** Pins that are tallied at once, at eight bytes each. */
+    /** The number of pins that are tallied at once, at eight bytes each. */
     static final int SLICE = 2_000_000;
 
-    /** Peers that are asked for a pin that goes everywhere; a collaborative cluster can have thousands. */
+    /**
+     * The most peers that are asked about pins that are allocated everywhere; a collaborative cluster can have
+     * thousands.
+     */
     private static final int MAX_ASKED_FOR_EVERYWHERE = 16;
 
     private static final int MAX_REMEMBERED = 1000;
@@ -149,7 +152,8 @@ final class ReplicaCensus {
                 }
             }
             tooMany += excess.satisfied();
-            // any untrusted peer could refuse, and would hide every lost pin by that
+            // Only refusals of trusted peers suspend the verdict; otherwise any untrusted peer could hide every lost
+            // pin.
             boolean judgeEverywhere =
                     !everywhere.isComplete() && unverified.stream().noneMatch(members.trusted);
             if (judgeEverywhere || !minimum.isComplete()) {
@@ -203,7 +207,7 @@ final class ReplicaCensus {
         private void forEachPin(Consumer<Pin> action) {
             try (Cursor<Pin> pins = state.list(null)) {
                 for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
-                    // a meta pin has no content of its own
+                    // A meta pin has no content of its own.
                     if (pin.type() != PinType.META && pin.type() != PinType.BAD && inSlice.test(pin.cid())) {
                         action.accept(pin);
                     }

@@ -51,18 +51,18 @@ import org.slf4j.LoggerFactory;
  * pin_recover_interval}, which is when trackers notice lost pins. A long count is followed by a long pause. Any thread.
  */
 final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSource {
-    /** Ping intervals for which the members must be unchanged, so that a restart raises no alarm. */
+    /** The number of ping intervals for which the members must be unchanged, so that a restart raises no alarm. */
     static final int PINGS_UNTIL_SETTLED = 2;
-    /** Ping intervals that a new pin gets to reach its holders. */
+    /** The number of ping intervals that a new pin is given to reach its holders. */
     static final int PINGS_UNTIL_KNOWN = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-    /** The pause after a count is so many times what the count took beyond {@link #NEGLIGIBLE}. */
+    /** The pause after a count is this multiple of the time that the count took beyond {@link #NEGLIGIBLE}. */
     private static final int PAUSE_FACTOR = 50;
 
     private static final Duration NEGLIGIBLE = Duration.ofMillis(300);
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
-    /** Where members come and go all the time they never settle; so many ping intervals are waited at most. */
+    /** With constant churn the members never settle, so a count waits for at most this many ping intervals. */
     private static final int PINGS_UNTIL_FORCED = 40;
 
     private final PeerId self;
@@ -76,14 +76,14 @@ final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSo
     private final ReplicaReports reports;
     private final LastingProblem problem;
     private volatile boolean due = true;
-    /** There are new pins, which are worth counting once they have had time to reach their holders. */
+    /** Set when there are new pins, which are worth counting once they have had time to reach their holders. */
     private volatile boolean changed;
 
     private volatile Set<PeerId> live = Set.of();
     private volatile ReplicaCensus.@Nullable Result result;
 
-    /** Guarded by this, like all below. */
-    private Set<ProblemDebouncer.ProblemKey> troubles = Set.of();
+    /** Guarded by {@code this}, like all fields below. */
+    private Set<ProblemDebouncer.ProblemKey> knownProblems = Set.of();
 
     private long unchangedNanos;
     private long liveSinceNanos;
@@ -117,20 +117,20 @@ final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSo
 
     @Override
     public void unpinned(Pin pin) {
-        // a count that found a shortage is repeated anyway
+        // A count that found a shortage is repeated anyway.
     }
 
     /**
-     * Counts anew in the background when there is a reason.
+     * Starts a count in the background if one is due.
      *
-     * @param troubles the present problems of all peers
+     * @param knownProblems the current problems of all peers
      */
-    void countIfDue(Set<ProblemDebouncer.ProblemKey> troubles) {
+    void countIfDue(Set<ProblemDebouncer.ProblemKey> knownProblems) {
         ClusterConfig config = this.config.now();
         Monitor monitor = this.monitor.now();
         TrustPolicy trust = this.trust.now();
         PinState state = this.state.now();
-        // a peer pings once it is ready; until then it may not know the members
+        // A peer pings once it is ready; until then it may not know the members.
         if (config == null
                 || monitor == null
                 || trust == null
@@ -140,9 +140,9 @@ final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSo
         }
         ClusterSettings settings = config.settings();
         ReplicaCensus.Members members = members(trust, settings);
-        if (begin(members.live(), troubles, settings)) {
+        if (begin(members.live(), knownProblems, settings)) {
             long began = executors.nanoTime();
-            workers.call("too many calls at once", () -> count(state, members, settings))
+            workers.call("too many concurrent calls", () -> count(state, members, settings))
                     .whenComplete((found, failure) -> end(began, failure, settings));
         }
     }
@@ -159,7 +159,7 @@ final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSo
     }
 
     private synchronized boolean begin(
-            Set<PeerId> liveNow, Set<ProblemDebouncer.ProblemKey> troublesNow, ClusterSettings settings) {
+            Set<PeerId> liveNow, Set<ProblemDebouncer.ProblemKey> problemsNow, ClusterSettings settings) {
         long now = executors.nanoTime();
         long ping = settings.monitorPingInterval().toNanos();
         if (!liveNow.equals(live)) {
@@ -167,9 +167,9 @@ final class ReplicaCountCheck implements PinsetListener, ProblemSource, FigureSo
             liveSinceNanos = now;
             due = true;
         }
-        if (!troublesNow.equals(troubles)
+        if (!problemsNow.equals(knownProblems)
                 || now - countedNanos >= settings.pinRecoverInterval().toNanos()) {
-            troubles = Set.copyOf(troublesNow);
+            knownProblems = Set.copyOf(problemsNow);
             due = true;
         }
         if (!changed) {

@@ -68,7 +68,8 @@ final class ReplicaReports {
     }
 
     /**
-     * Hands a peer's rows to {@code sink}. If another peer fails or takes too long, it has reported what arrived until then.
+     * Passes a peer's rows to {@code sink}. If another peer fails or takes too long, the rows that arrived until then
+     * are its report.
      *
      * @return false if the peer refuses to report because it does not trust this one
      * @throws ClusterException if a component of this peer is missing or fails

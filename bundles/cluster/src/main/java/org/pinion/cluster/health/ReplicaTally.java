@@ -30,12 +30,12 @@ final class ReplicaTally {
     private int unsatisfied;
     private boolean sorted;
 
-    /** Starts empty; with another {@code seed} other CIDs collide. */
+    /** Creates an empty tally. A different {@code seed} makes different CIDs collide. */
     ReplicaTally(long seed) {
         this.seed = seed;
     }
 
-    /** A hash whose bits are all usable. */
+    /** A 64-bit hash in which all bits are well mixed. */
     static long hash(Cid cid, long seed) {
         long hash = seed;
         for (byte next : cid.bytes()) {

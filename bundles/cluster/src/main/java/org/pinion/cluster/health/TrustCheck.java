@@ -59,7 +59,7 @@ final class TrustCheck implements ProblemSource {
     private static final int PROBES_PER_ROUND = 8;
     private static final int PINGS_UNTIL_RETRY = 4;
     private static final int PINGS_UNTIL_RECHECK = 40;
-    /** With more, the text would be cut in pings. */
+    /** With more names the text would be truncated in pings. */
     private static final int MAX_NAMED = 2;
 
     private final PeerId self;
@@ -109,7 +109,7 @@ final class TrustCheck implements ProblemSource {
             problems = problem.look(null);
             return;
         }
-        // with this setting the peers that hold the content are untrusted on purpose
+        // With this setting the peers that hold the content are untrusted on purpose.
         boolean intended = config.settings().pinOnly() == ClusterSettings.PinOnly.UNTRUSTED;
         List<PeerId> untrusted = new ArrayList<>();
         Set<PeerId> unannounced = new HashSet<>();
@@ -129,7 +129,7 @@ final class TrustCheck implements ProblemSource {
         problems = problem.look(untrusted.isEmpty() && refusing.isEmpty() ? null : text(untrusted, refusing));
     }
 
-    /** A peer that is still starting refuses everybody, and has only the empty ping that was booked for it here. */
+    /** A peer that is still starting refuses everybody, and has only the empty ping that this peer recorded for it. */
     private static boolean isReadyAndConnected(Metric ping, NamedCluster named) {
         return !ping.value().isEmpty() && named.affiliation(ping.peer()) == NamedCluster.Affiliation.SAME;
     }

@@ -15,6 +15,7 @@ package org.pinion.cluster.health;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.pinion.cluster.common.LocalPeer;
@@ -28,9 +29,14 @@ import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/** Members whose pings stopped, until they come back, are removed, or a day has gone. Any thread. */
+/**
+ * The members whose pings have stopped. A peer stays listed until it returns, is removed, or a day has passed. Any
+ * thread.
+ */
 final class UnreachablePeers implements AlertListener {
-    /** A CRDT has no list of members: who is away for longer counts as gone for good. */
+    /**
+     * A CRDT cluster has no member list, so a peer that is unreachable for longer than this counts as gone for good.
+     */
     static final Duration RETENTION = Duration.ofDays(1);
 
     private static final int MAX_PEERS = 1000;
@@ -41,7 +47,7 @@ final class UnreachablePeers implements AlertListener {
     private final Part<Monitor> monitor;
     private final Part<Consensus> consensus;
     private final Part<Quorum> quorum;
-    /** Since when; guarded by itself. */
+    /** When each peer became unreachable; guarded by itself. */
     private final Map<PeerId, Instant> since = new LinkedHashMap<>();
 
     UnreachablePeers(LocalPeer peer) {
@@ -65,13 +71,13 @@ final class UnreachablePeers implements AlertListener {
         }
     }
 
-    /** The text of the problem. */
-    String text() {
-        return "nothing is heard of it; start it, or see whether the network between the peers works. "
+    /** The text of the problem for a peer that became unreachable at {@code when}. */
+    String text(Instant when) {
+        return "unreachable since " + when.truncatedTo(ChronoUnit.SECONDS) + "; start it, or check the network between the peers. "
                 + RepinningAdvice.of(config.now());
     }
 
-    /** Who is away now, and since when. */
+    /** The peers that are unreachable now, each with the time when it became so. */
     Map<PeerId, Instant> current() {
         Monitor monitor = this.monitor.now();
         Consensus consensus = this.consensus.now();

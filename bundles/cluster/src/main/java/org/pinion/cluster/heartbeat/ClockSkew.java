@@ -34,7 +34,7 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.monitor.PeerClocks;
 import org.pinion.spi.part.Part;
 
-/** Which living members have clocks that differ from this peer's, and what time it is for most. Any thread. */
+/** Reports clock skew between this peer and the live members, and estimates the time of the majority. Any thread. */
 public final class ClockSkew implements ProblemSource {
     private static final int MAX_NAMED = 5;
 
@@ -52,7 +52,7 @@ public final class ClockSkew implements ProblemSource {
         problem = new LastingProblem(ProblemCodes.CLOCKS_APART, Duration.ZERO, executors);
     }
 
-    /** How a member's clock differs, as a clause; empty when it does not. */
+    /** Describes a member's clock skew as a clause; empty if there is none. */
     String describe(PeerId member) {
         PeerClocks clocks = this.clocks.now();
         Duration ahead = clocks == null ? null : clocks.apart().get(member);
@@ -81,7 +81,7 @@ public final class ClockSkew implements ProblemSource {
         return apart;
     }
 
-    /** How far the clock in the middle of all members' is ahead of this one; of two in the middle the earlier. */
+    /** How far the median clock of all members is ahead of this peer's. Of two medians the earlier one counts. */
     private static Duration medianOffset(List<PeerId> others, Map<PeerId, Duration> apart) {
         List<Duration> all = new ArrayList<>(List.of(Duration.ZERO));
         others.forEach(other -> all.add(apart.getOrDefault(other, Duration.ZERO)));
@@ -89,7 +89,7 @@ public final class ClockSkew implements ProblemSource {
         return all.get((all.size() - 1) / 2);
     }
 
-    /** The time for what cannot be undone: this peer's, or that of most members when theirs is earlier. */
+    /** The time to use for irreversible actions: this peer's, or the median of all members if that is earlier. */
     public Instant cautiousNow() {
         Instant now = executors.clock().instant();
         List<PeerId> others = otherMembers();
@@ -107,7 +107,7 @@ public final class ClockSkew implements ProblemSource {
     private String text(List<PeerId> others, Map<PeerId, Duration> apart) {
         Duration middle = medianOffset(others, apart);
         if (!middle.isZero() && 2 * apart.size() > others.size() + 1) {
-            return "the clock of this peer is " + text(middle.negated()) + " most others'; set it right";
+            return "the clock of this peer is " + text(middle.negated()) + " most others'; synchronize it with NTP";
         }
         StringJoiner names = new StringJoiner(", ");
         apart.entrySet().stream()
@@ -115,6 +115,6 @@ public final class ClockSkew implements ProblemSource {
                 .forEach(peer -> names.add(
                         "the clock of " + peer.getKey() + " is " + text(peer.getValue()) + " that of this peer"));
         String more = apart.size() > MAX_NAMED ? ", and " + (apart.size() - MAX_NAMED) + " more" : "";
-        return names + more + "; set it right";
+        return names + more + "; synchronize the clocks with NTP";
     }
 }

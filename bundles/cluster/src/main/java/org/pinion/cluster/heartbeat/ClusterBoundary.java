@@ -26,9 +26,9 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
 /**
- * Tells the peers that share this peer's pin set from those that only share its network secret. All of them exchange
- * metrics, so a peer of another cluster looks like a member, but it never learns of a pin. A peer counts as a member until
- * there is evidence to the contrary. Any thread.
+ * Distinguishes the peers that share this peer's pin set from those that only share its network secret. All of them
+ * exchange metrics, so a peer of another cluster looks like a member, but it never learns of a pin. A peer counts as a
+ * member until there is evidence to the contrary. Any thread.
  */
 public final class ClusterBoundary {
     private final PeerId self;

@@ -29,13 +29,16 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/** Notes when something was replaced that the metrics of the peers depend on: they may not be complete then. Any thread. */
+/**
+ * Records when a component that metrics depend on was replaced, because metrics may be incomplete for a while
+ * afterwards. Any thread.
+ */
 public final class ComponentSwaps {
     private final Executors executors;
     private final Map<Part<?>, AtomicBoolean> parts;
     private volatile @Nullable Last last;
 
-    /** What took the place of another. */
+    /** The latest replacement. */
     private record Last(String name, long nanos) {}
 
     public ComponentSwaps(LocalPeer peer) {
@@ -48,7 +51,7 @@ public final class ComponentSwaps {
 
     private void watch(Part<?> part, AtomicBoolean wasThere) {
         part.listen(() -> {
-            boolean again = wasThere.getAndSet(true); // one that goes was there too
+            boolean again = wasThere.getAndSet(true); // a component that is being removed was present too
             if (again && part.now() != null) {
                 note(part.name());
             }
@@ -61,7 +64,7 @@ public final class ComponentSwaps {
         informers.listen(() -> {
             int now = informers.all().size();
             if (now < before.getAndSet(now)) {
-                went.set(true); // what it measured last may expire before the next one comes
+                went.set(true); // its last metrics may expire before its successor measures
             }
             if (went.get()) {
                 note("Informer");
@@ -73,14 +76,17 @@ public final class ComponentSwaps {
         last = new Last(name, executors.nanoTime());
     }
 
-    /** The name of what is away, or was replaced less than {@code lately} ago, or the empty text. */
-    public String swappedWithin(Duration lately) {
+    /**
+     * The name of a component that has disappeared, or was replaced less than {@code window} ago; empty if there is
+     * none.
+     */
+    public String swappedWithin(Duration window) {
         for (Map.Entry<Part<?>, AtomicBoolean> part : parts.entrySet()) {
             if (part.getValue().get() && part.getKey().now() == null) {
                 return part.getKey().name();
             }
         }
         Last noted = last;
-        return noted != null && executors.nanoTime() - noted.nanos < lately.toNanos() ? noted.name : "";
+        return noted != null && executors.nanoTime() - noted.nanos < window.toNanos() ? noted.name : "";
     }
 }

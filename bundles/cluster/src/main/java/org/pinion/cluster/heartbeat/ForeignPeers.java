@@ -40,7 +40,7 @@ public final class ForeignPeers implements ProblemSource {
         problem = new LastingProblem(ProblemCodes.CLUSTER_DIFFERS, Duration.ZERO, peer.executors());
     }
 
-    /** How a peer's cluster differs from this one, as a clause; empty when it is not known to differ. */
+    /** Describes as a clause how a peer's cluster differs from this one; empty if it is not known to differ. */
     String describe(PeerId peer) {
         return boundary.isForeign(peer)
                 ? "it has " + settingOf(peer) + ", not " + setting(boundary.ownCluster())

@@ -27,10 +27,13 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/** Which members have no room for more: they say so, or their free space is 0, whoever made them. Any thread. */
+/**
+ * Finds the members without free space: those that announce the problem, and those whose {@code freespace} metric is 0,
+ * which includes peers of the reference. Any thread.
+ */
 public final class FullPeers implements ProblemSource {
     public static final String TEXT =
-            "its IPFS node has no room (freespace is 0); unpin something and collect garbage, or give it more";
+            "its IPFS node has no free space (freespace is 0); unpin content and run garbage collection, or add storage";
 
     private static final String SPACE = "freespace";
 
@@ -45,7 +48,7 @@ public final class FullPeers implements ProblemSource {
         monitor = peer.part(Monitor.class);
     }
 
-    /** The members without room. */
+    /** The members without free space, as a new mutable set. */
     public Set<PeerId> full() {
         Monitor monitor = this.monitor.now();
         Set<PeerId> full = new HashSet<>();

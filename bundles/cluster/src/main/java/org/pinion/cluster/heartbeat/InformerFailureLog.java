@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of what fails again and again: when it begins, when the reason changes (once a minute at most), and when it is over.
- * Not for several threads.
+ * Logs repeated failures without flooding the log: the first one, a change of the reason (at most once a minute), and
+ * the recovery. Not thread-safe.
  */
 final class InformerFailureLog {
     static final Duration PAUSE = Duration.ofMinutes(1);
@@ -37,18 +37,18 @@ final class InformerFailureLog {
     }
 
     /**
-     * Something failed.
+     * Records a failure.
      *
-     * @param who what it is by
-     * @param name what to call it
+     * @param who identifies the informer
+     * @param name its name in the log
      */
     void failed(Object who, String name, String reason, long nowNanos) {
         Series series = all.computeIfAbsent(who, key -> new Series());
         boolean first = series.count++ == 0;
         if (first) {
-            LOG.warn("{} fails: {}; said again when that changes", name, reason);
+            LOG.warn("{} failed: {}; further failures are logged only if the reason changes", name, reason);
         } else if (!reason.equals(series.reason) && nowNanos - series.loggedNanos >= PAUSE.toNanos()) {
-            LOG.warn("{} fails in another way after {} failures: {}", name, series.count - 1, reason);
+            LOG.warn("{} failed for a different reason after {} failures: {}", name, series.count - 1, reason);
         } else {
             return;
         }
@@ -56,15 +56,15 @@ final class InformerFailureLog {
         series.loggedNanos = nowNanos;
     }
 
-    /** It worked. */
+    /** Records a success, which ends a series of failures. */
     void succeeded(Object who, String name) {
         Series series = all.remove(who);
         if (series != null) {
-            LOG.info("{} works again after {} failures", name, series.count);
+            LOG.info("{} recovered after {} failures", name, series.count);
         }
     }
 
-    /** It is not there any more. */
+    /** Drops the record of an informer that was unregistered. */
     void forget(Object who) {
         all.remove(who);
     }

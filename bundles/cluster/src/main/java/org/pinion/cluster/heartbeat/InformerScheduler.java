@@ -39,14 +39,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the informers measure, each every half of its metrics' lifetime, and sends what they say. One that fails, hangs or
- * blocks holds up no other, and no pings. Fields belong to the lane.
+ * Runs each informer at half the TTL of its metrics and publishes the readings. An informer that fails, hangs or blocks
+ * delays neither the other informers nor the pings. Fields belong to the lane.
  */
 final class InformerScheduler implements InformerTrigger {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final Duration UNKNOWN_TTL = Duration.ofSeconds(30);
     private static final Duration SHORTEST = Duration.ofMillis(50);
-    /** For so long after a part was replaced, failed measurements are repeated sooner than usual. */
+    /** For this long after a component was replaced, failed measurements are retried sooner than usual. */
     private static final Duration SWAP_GRACE = Duration.ofSeconds(10);
 
     private static final Duration SWAP_RETRY = Duration.ofMillis(500);
@@ -80,7 +80,7 @@ final class InformerScheduler implements InformerTrigger {
         sources.whenSettingsChange(this::measureSoon);
     }
 
-    /** The peer is ready. */
+    /** Starts measuring; called when the peer is ready. */
     void start() {
         lane.execute(() -> {
             started = true;
@@ -88,7 +88,7 @@ final class InformerScheduler implements InformerTrigger {
         });
     }
 
-    /** Some part came or went. */
+    /** Called when a component was added, removed or replaced. */
     void partsChanged() {
         lane.execute(this::syncInformers);
     }
@@ -124,14 +124,14 @@ final class InformerScheduler implements InformerTrigger {
         }
     }
 
-    /** Measures once more after a measurement that runs already. */
+    /** Starts a measurement. If one is running already, another one follows it. */
     private void measure(Informer informer) {
         if (!measuring.add(informer)) {
             remeasure.add(informer);
             return;
         }
-        Cancellable slow = lane.schedule(SLOW, () -> failed(informer, "no answer within " + SLOW.toSeconds() + " s"));
-        workers.call("too many informers at once", () -> PluginCalls.call(informer::measure))
+        Cancellable slow = lane.schedule(SLOW, () -> failed(informer, "no response within " + SLOW.toSeconds() + " s"));
+        workers.call("too many concurrent measurements", () -> PluginCalls.call(informer::measure))
                 .thenCompose(answer -> answer)
                 .whenComplete((all, failure) -> lane.execute(() -> {
                     slow.cancel();
@@ -151,7 +151,7 @@ final class InformerScheduler implements InformerTrigger {
             if (unsent == null) {
                 failures.succeeded(informer, name(informer));
             } else if (monitor.now() == null) {
-                LOG.debug("metrics of {} wait for a Monitor", name(informer));
+                LOG.debug("metrics of {} are not published: no Monitor is available", name(informer));
             } else {
                 String text = ClusterException.of(unsent).getMessage();
                 failed(informer, text == null ? unsent.toString() : text);
@@ -164,14 +164,14 @@ final class InformerScheduler implements InformerTrigger {
         }));
     }
 
-    /** Sends the readings; gives whether all are valid. */
+    /** Publishes the readings, and completes with whether all of them are valid. */
     private CompletableFuture<Boolean> send(Informer informer, @Nullable List<Reading> all) {
         if (all == null) {
-            throw new IllegalStateException("it gives null instead of readings");
+            throw new IllegalStateException("it returned null instead of readings");
         }
         for (Reading reading : all) {
             if (reading == null || reading.name() == null || reading.value() == null) {
-                throw new IllegalStateException("it gives a reading that is null, or has no name or value: " + reading);
+                throw new IllegalStateException("it returned a reading that is null, or has no name or value: " + reading);
             }
         }
         boolean valid = all.stream().allMatch(Reading::valid);

@@ -29,8 +29,8 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 
 /**
- * This peer's IPFS node as it was when it was asked last. However many want to know, it is asked once at a time, and once
- * a second at most. Any thread; never blocks.
+ * Caches the identity of this peer's IPFS node. However many callers there are, the node gets one request at a time and
+ * at most one a second. Any thread; never blocks.
  */
 public final class IpfsIdCache {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -39,11 +39,11 @@ public final class IpfsIdCache {
 
     private final Executors executors;
     private final Part<IpfsConnector> ipfs;
-    private IpfsId last = new IpfsId(null, List.of(), "the IPFS node has not answered yet");
+    private IpfsId last = new IpfsId(null, List.of(), "the IPFS node has not responded yet");
     private @Nullable IpfsConnector asked;
     private long askedNanos;
     private @Nullable CompletableFuture<IpfsId> asking;
-    /** What the connector is still busy with after nobody waits for it any more. */
+    /** The last request to the connector, which may still be running after it has timed out here. */
     private CompletableFuture<IpfsId> request = CompletableFuture.completedFuture(last);
 
     public IpfsIdCache(LocalPeer peer) {
@@ -51,10 +51,13 @@ public final class IpfsIdCache {
         ipfs = peer.part(IpfsConnector.class);
     }
 
-    /** What is known now. While the node does not answer, that is who it was, and the error. */
+    /**
+     * Returns the cached identity and starts a refresh. While the node does not respond, that is its last identity with
+     * the error.
+     */
     public IpfsId current() {
         if (this.ipfs.now() == null) {
-            return new IpfsId(null, List.of(), "no IPFS connector is there");
+            return new IpfsId(null, List.of(), "no IPFS connector is available");
         }
         refresh();
         synchronized (this) {
@@ -62,7 +65,7 @@ public final class IpfsIdCache {
         }
     }
 
-    /** Asks the node, unless that was done just now; completes with what is known then, and never fails. */
+    /** Asks the node unless the cache is fresh. Completes with the identity that is known then, and never fails. */
     CompletionStage<IpfsId> refresh() {
         IpfsConnector ipfs = this.ipfs.now();
         CompletableFuture<IpfsId> answer = new CompletableFuture<>();
@@ -95,16 +98,16 @@ public final class IpfsIdCache {
     private synchronized IpfsId answered(
             CompletableFuture<IpfsId> question, @Nullable IpfsId node, @Nullable Throwable failure) {
         if (!question.equals(asking)) {
-            return last; // another connector was asked meanwhile
+            return last; // the connector was replaced while this request ran
         }
         asking = null;
         if (node != null) {
             last = node;
         } else {
             String text = failure instanceof TimeoutException
-                    ? "no answer within " + TIMEOUT.toSeconds() + " s"
+                    ? "no response within " + TIMEOUT.toSeconds() + " s"
                     : failure == null ? null : ClusterException.of(failure).getMessage();
-            last = new IpfsId(last.id(), last.addresses(), text == null ? "the IPFS node gives no answer" : text);
+            last = new IpfsId(last.id(), last.addresses(), text == null ? "the IPFS node did not respond" : text);
         }
         return last;
     }

@@ -17,12 +17,12 @@ import java.util.Arrays;
 import org.pinion.spi.config.ClusterSettings;
 
 /**
- * What a peer announces in its pings about its place in the cluster. Peers of the reference and of earlier releases
+ * What a peer announces in its pings about its role in the cluster. Peers of the reference and of earlier releases
  * announce nothing, and neither does a peer whose consensus component is not running.
  *
- * @param cluster {@value #RAFT}, or {@value #CRDT} and the cluster's name; empty = not announced
- * @param role whether it changes the pin set
- * @param repins whether it allocates the pins of dead peers anew
+ * @param cluster {@value #RAFT}, or {@value #CRDT} and the cluster's name; empty if not announced
+ * @param role whether the peer writes to the pin set
+ * @param repins whether the peer reallocates the pins of failed peers
  */
 public record MemberProfile(String cluster, Role role, boolean repins) {
     public static final MemberProfile UNKNOWN = new MemberProfile("", Role.UNKNOWN, false);

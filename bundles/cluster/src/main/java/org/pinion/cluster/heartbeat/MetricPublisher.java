@@ -25,7 +25,7 @@ import org.pinion.spi.informer.Informer.Reading;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/** Sends what this peer measures of itself. Any thread. */
+/** Publishes this peer's readings as metrics. Any thread. */
 final class MetricPublisher {
     private final PeerId self;
     private final Executors executors;
@@ -37,11 +37,11 @@ final class MetricPublisher {
         monitor = peer.part(Monitor.class);
     }
 
-    /** Sends those readings that are valid; fails when one cannot be sent, or there is no monitor. */
+    /** Publishes the valid readings. Fails if one cannot be sent or no monitor is available. */
     CompletableFuture<Void> publish(List<Reading> readings, Duration ttl) {
         Monitor monitor = this.monitor.now();
         if (monitor == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("no Monitor is there"));
+            return CompletableFuture.failedFuture(new IllegalStateException("no Monitor is available"));
         }
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (Reading reading : readings) {
@@ -53,7 +53,7 @@ final class MetricPublisher {
         return all;
     }
 
-    /** A reading of a peer that is valid from now on. */
+    /** Turns a peer's reading into a metric that expires {@code ttl} from now. */
     Metric metric(Reading reading, PeerId peer, Duration ttl) {
         return new Metric(
                 reading.name(),

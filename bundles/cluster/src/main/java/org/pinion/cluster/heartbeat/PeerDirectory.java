@@ -27,7 +27,10 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/** What other peers said of themselves in their last pings, for those that cannot be asked. Any thread. */
+/**
+ * What is known about a peer without calling it: its name, IPFS node, problems and reachability, taken from its last
+ * ping. Any thread.
+ */
 public final class PeerDirectory {
     private final PeerId self;
     private final ProblemSources problems;
@@ -45,7 +48,7 @@ public final class PeerDirectory {
         foreign = new ForeignPeers(peer);
     }
 
-    /** The last ping's value, expired ones too. */
+    /** The value of a peer's last ping, even if that has expired. */
     public PingValue lastPing(PeerId peer) {
         Monitor monitor = this.monitor.now();
         return monitor == null
@@ -55,7 +58,7 @@ public final class PeerDirectory {
                         .orElse(PingValue.UNKNOWN);
     }
 
-    /** What is wrong with a peer, one line each. */
+    /** The problems of a peer, one line each. */
     public List<String> problems(PeerId peer) {
         boolean own = peer.equals(self);
         SortedMap<String, String> all = new TreeMap<>();
@@ -80,12 +83,12 @@ public final class PeerDirectory {
                 .toList();
     }
 
-    /** Whether others reach a peer from outside its network, one line; empty when that is not known. */
+    /** One line on whether a peer is reachable from outside its network; empty if that is unknown. */
     public String reachability(PeerId peer) {
         return peer.equals(self) ? problems.reachability() : lastPing(peer).reachability();
     }
 
-    /** A status that this peer gives in the name of another. */
+    /** Builds a pin status on behalf of a peer that was not asked or did not respond. */
     public PeerPinStatus status(PeerId peer, TrackerStatus status, @Nullable Instant when, String error) {
         PingValue ping = lastPing(peer);
         return new PeerPinStatus(ping.peername(), ping.ipfsId(), ping.ipfsAddresses(), status, when, error, 0, false);

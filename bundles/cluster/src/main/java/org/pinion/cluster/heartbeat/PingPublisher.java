@@ -32,10 +32,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 
-/**
- * What a ready peer tells the others again and again, and whether a peer is still a
- * member. Fields belong to the lane.
- */
+/** Publishes this peer's ping every {@code monitor_ping_interval} once the peer is ready. Fields belong to the lane. */
 final class PingPublisher {
     private static final String PING = "ping";
     private static final Duration FALLBACK = Duration.ofSeconds(15);
@@ -55,7 +52,7 @@ final class PingPublisher {
     private final ClusterBoundary boundary;
     private boolean started;
 
-    /** What metrics come from and go to, as it was when it was looked at last. */
+    /** The monitor, IPFS connector and datastore that were last seen, to detect their replacement. */
     private List<@Nullable Object> sources = List.of();
 
     PingPublisher(LocalPeer peer, MetricPublisher metrics, InformerScheduler measuring, IpfsIdCache node) {
@@ -73,7 +70,7 @@ final class PingPublisher {
         timer = new IntervalTimer(peer, lane, ClusterSettings::monitorPingInterval, FALLBACK);
     }
 
-    /** The peer is ready. */
+    /** Starts pinging; called when the peer is ready. */
     void start() {
         lane.execute(() -> {
             started = true;
@@ -82,7 +79,7 @@ final class PingPublisher {
         });
     }
 
-    /** Some part came or went. */
+    /** Called when a component was added, removed or replaced, or the settings changed. */
     void partsChanged() {
         lane.execute(() -> {
             if (started) {
@@ -94,7 +91,9 @@ final class PingPublisher {
         });
     }
 
-    /** Counts a peer that was reached as a member until its own pings come. */
+    /**
+     * Records an empty ping for a peer that was just reached, so that it counts as alive until its own pings arrive.
+     */
     void assumeAlive(PeerId peer) {
         Monitor monitor = this.monitor.now();
         Instant now = executors.clock().instant();
@@ -109,7 +108,7 @@ final class PingPublisher {
         }
     }
 
-    /** Something that pings say changed. */
+    /** Publishes a ping ahead of schedule. */
     void pingNow() {
         lane.execute(() -> {
             if (started) {
@@ -133,7 +132,9 @@ final class PingPublisher {
                 timer.interval().multipliedBy(2));
     }
 
-    /** After one of them was replaced everything is measured and told at once: metrics of before may be lost. */
+    /**
+     * Publishes the ping and all metrics at once after a component was replaced, because earlier metrics may be lost.
+     */
     private void republishAfterSwap() {
         List<@Nullable Object> now = Arrays.asList(this.monitor.now(), ipfs.now(), datastore.now());
         if (now.equals(sources)) {

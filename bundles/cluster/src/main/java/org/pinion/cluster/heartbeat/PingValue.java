@@ -32,14 +32,14 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.health.Problem;
 
 /**
- * What a peer says of itself in its pings; a small JSON object, keys left out when empty.
+ * The value of a ping: a small JSON object in which a peer describes itself. Empty keys are omitted.
  *
- * @param peername its configured name
- * @param ipfsId its IPFS node; null = not known
- * @param ipfsAddresses addresses of that node
- * @param problems what is wrong with it, by code; the reference does not read them
- * @param since when these began, by code, where it says so
- * @param profile its cluster and role; the reference does not read it
+ * @param peername the peer's configured name
+ * @param ipfsId the id of its IPFS node; null if unknown
+ * @param ipfsAddresses the addresses of that node
+ * @param problems the texts of its problems by code; the reference ignores them
+ * @param since when the problems began, by code, as far as the peer reports it
+ * @param profile its cluster and role; the reference ignores it
  * @spec docs/develop/protocols.md "Metrics over pubsub"
  */
 public record PingValue(
@@ -50,7 +50,7 @@ public record PingValue(
         Map<String, Instant> since,
         String reachability,
         MemberProfile profile) {
-    /** The key under which problems stand, as it is written. */
+    /** The key of the problems, with its quotes, for a search in the unparsed value. */
     public static final String PROBLEMS = "\"problems\"";
 
     private static final int MAX_PROBLEMS = 16;
@@ -65,7 +65,7 @@ public record PingValue(
     private static final String REPINNING = "repinning";
     private static final String ON = "on";
 
-    /** A peer that said nothing. */
+    /** The value of a peer that has announced nothing. */
     public static final PingValue UNKNOWN = new PingValue("", null, List.of(), new TreeMap<>(), Map.of(), "");
 
     public PingValue {
@@ -95,7 +95,7 @@ public record PingValue(
         return new PingValue(peername, node.id(), node.withReachableAddresses().addresses(), texts, since, "");
     }
 
-    /** The same of a peer that others reach like this. */
+    /** Returns a copy with this reachability. */
     public PingValue withReachability(String now) {
         return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, cut(now), profile);
     }
@@ -154,7 +154,7 @@ public record PingValue(
         return out.append('}').toString();
     }
 
-    /** Reads a value; one that cannot be understood, or a made-up ping without one, says nothing. */
+    /** Parses a value. Returns {@link #UNKNOWN} if it is malformed, or empty like that of a locally recorded ping. */
     public static PingValue parse(String json) {
         if (json.isEmpty()) {
             return UNKNOWN;
@@ -180,7 +180,7 @@ public record PingValue(
         out.append(list);
     }
 
-    /** A problem as it is sent: code, colon, text. One of another form is left out. */
+    /** Parses a problem of the form {@code code: text}, and ignores any other form. */
     private static void problem(String sent, Map<String, String> problems) {
         int end = sent.indexOf(PROBLEM_TEXT);
         if (end > 0 && problems.size() < MAX_PROBLEMS && Problem.isCode(sent.substring(0, end))) {
@@ -188,14 +188,14 @@ public record PingValue(
         }
     }
 
-    /** When a problem began: code, colon, time. */
+    /** Parses the start of a problem, of the form {@code code: time}. */
     private static void began(String sent, Map<String, Instant> since) {
         int end = sent.indexOf(PROBLEM_TEXT);
         if (end > 0 && since.size() < MAX_PROBLEMS) {
             try {
                 since.put(sent.substring(0, end), Instant.parse(sent.substring(end + PROBLEM_TEXT.length())));
             } catch (DateTimeParseException e) {
-                // then it began when it was heard of
+                // The problem then counts from the time when this peer learned of it.
             }
         }
     }
@@ -219,7 +219,7 @@ public record PingValue(
         out.append('"');
     }
 
-    /** Reads one flat object of texts and lists of texts. */
+    /** Parses one flat object of strings and arrays of strings. */
     private static final class Reader {
         private final String json;
         private int at;
@@ -254,7 +254,7 @@ public record PingValue(
                     case ROLE -> role = MemberProfile.Role.of(values.get(0));
                     case REPINNING -> repins = values.get(0).equals(ON);
                     default -> {
-                        // a later version may say more
+                        // A later release may add keys.
                     }
                 }
                 accept(',');

@@ -46,10 +46,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The libp2p host of this cluster peer. Registers {@link Host}, {@link PubSub} and, while there are {@link Routings},
- * {@link Routing} with the service property {@code pinion.host=cluster}. Fails to activate, with the address in the
- * message, when it cannot listen. When settings change that a running host cannot take, it is closed and opened anew;
- * all others leave it alone.
+ * The libp2p host of this cluster peer. Registers {@link Host}, {@link PubSub} and, while {@link Routings} is
+ * available, {@link Routing} with the service property {@code pinion.host=cluster}. If it cannot listen, activation
+ * fails with the address in the message. The host is restarted only when a setting changes that a running host cannot
+ * apply.
  */
 @Component(
         name = "org.pinion.cluster.host",
@@ -61,11 +61,11 @@ public final class ClusterHost {
     private final BundleContext context;
     private final RunningHost.Dependencies dependencies;
     private final Parts parts;
-    /** Peers can be found with the help of others; without it only those that are known by address are. */
+    /** Peer routing through the DHT. Without it only peers with a known address can be reached. */
     private final Part<Routings> routings;
-    /** Peers can be found on the local network. */
+    /** Discovery of peers on the local network (mDNS). */
     private final Part<LocalDiscoveries> discoveries;
-    /** The consensus component says whom it trusts. */
+    /** The peers that the consensus component trusts. */
     private final Part<TrustPolicy> trust;
 
     private @Nullable ClusterConfig config;
@@ -73,7 +73,7 @@ public final class ClusterHost {
     private @Nullable ClusterSettings openedWith;
     private @Nullable RunningHost host;
 
-    /** What a running host cannot take: a change of these opens it anew. */
+    /** The settings that a running host cannot apply; a change restarts the host. */
     private record RestartSettings(
             List<Multiaddr> listen,
             List<Multiaddr> announce,
@@ -90,7 +90,7 @@ public final class ClusterHost {
         }
     }
 
-    /** Opens nothing yet: the section comes after. */
+    /** Does not open the host yet, because the configuration is bound after construction. */
     @Activate
     public ClusterHost(
             BundleContext context,
@@ -119,44 +119,44 @@ public final class ClusterHost {
         return asked != null && asked.isTrusted(peer);
     }
 
-    /** The section came or changed. */
+    /** Applies a new or changed cluster section. */
     @Reference(policy = DYNAMIC, policyOption = GREEDY, unbind = "unsetConfig")
-    synchronized void setConfig(ClusterConfig came) {
-        config = came;
-        RestartSettings wanted = RestartSettings.of(came.settings());
+    synchronized void setConfig(ClusterConfig added) {
+        config = added;
+        RestartSettings wanted = RestartSettings.of(added.settings());
         if (opened == null) {
             return;
         }
         ClusterSettings before = Objects.requireNonNull(openedWith);
         if (opened.equals(wanted) && host != null) {
-            openedWith = came.settings();
-            host.configure(came.settings());
-            host.configureNatTraversal(came);
+            openedWith = added.settings();
+            host.configure(added.settings());
+            host.configureNatTraversal(added);
             discover(discoveries.now());
             return;
         }
-        LOG.info("the cluster host is opened anew with changed settings");
+        LOG.info("restarting the cluster host to apply changed settings");
         closeHost();
         try {
-            open(came.settings());
+            open(added.settings());
         } catch (RuntimeException e) {
-            LOG.error("the cluster host cannot be opened with the changed settings, correct them: {}", e.getMessage());
+            LOG.error("cannot start the cluster host with the changed settings; correct them: {}", e.getMessage());
             reopenWith(before);
         }
     }
 
-    /** The old addresses are better than none. */
+    /** Falls back to the previous settings, so that the peer stays reachable at its old addresses. */
     private void reopenWith(ClusterSettings before) {
         try {
             open(before);
-            LOG.warn("the cluster host listens where it did before: {}", before.listen());
+            LOG.warn("the cluster host listens on its previous addresses: {}", before.listen());
         } catch (RuntimeException e) {
-            LOG.error("the cluster host cannot be opened at all: {}", e.getMessage());
+            LOG.error("cannot start the cluster host with the previous settings either: {}", e.getMessage());
         }
     }
 
-    synchronized void unsetConfig(ClusterConfig gone) {
-        if (gone.equals(config)) {
+    synchronized void unsetConfig(ClusterConfig removed) {
+        if (removed.equals(config)) {
             config = null;
         }
     }
@@ -175,7 +175,7 @@ public final class ClusterHost {
         }
     }
 
-    /** Switched on by {@code mdns_interval}; its length means nothing, as in the reference. */
+    /** A positive {@code mdns_interval} enables discovery; as in the reference, its value has no other effect. */
     private synchronized void discover(@Nullable LocalDiscoveries now) {
         RunningHost open = host;
         ClusterConfig current = config;
@@ -185,7 +185,7 @@ public final class ClusterHost {
         }
     }
 
-    /** Opens the host, registers it and starts to dial. */
+    /** Opens the host, registers its services and starts dialling. */
     @Activate
     synchronized void activate() {
         ClusterConfig current = config;
@@ -195,7 +195,7 @@ public final class ClusterHost {
     }
 
     private void open(ClusterSettings settings) {
-        Routings ways = routings.now(); // before there is a host, which would hear that they came
+        Routings ways = routings.now(); // Looked up before the host exists; otherwise the listeners would attach them to it a second time.
         LocalDiscoveries nearby = discoveries.now();
         opened = RestartSettings.of(settings);
         openedWith = settings;
@@ -208,7 +208,7 @@ public final class ClusterHost {
         discover(nearby);
     }
 
-    /** Saves the peers, takes the services away and closes the host. */
+    /** Saves the peerstore, unregisters the services and closes the host. */
     @Deactivate
     void close() {
         parts.close();

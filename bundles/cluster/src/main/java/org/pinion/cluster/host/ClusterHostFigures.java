@@ -21,7 +21,7 @@ import org.pinion.libp2p.api.PubSub;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 
-/** What the cluster's network tells of itself. Any thread. */
+/** The connection, stream and gossip figures of the cluster host, for the metrics endpoint. Any thread. */
 record ClusterHostFigures(Host host, PubSub pubsub) implements FigureSource {
     @Override
     public List<Figure> figures() {
@@ -35,7 +35,7 @@ record ClusterHostFigures(Host host, PubSub pubsub) implements FigureSource {
                 accepted++;
             }
         }
-        Figure connections = Figure.gauge("pinion_network_connections", "Open connections, by who dialled", dialled);
+        Figure connections = Figure.gauge("pinion_network_connections", "Open connections, by direction", dialled);
         all.add(connections.with("direction", "out"));
         all.add(Figure.gauge(connections.name(), connections.help(), accepted).with("direction", "in"));
         host.traffic()
@@ -47,7 +47,7 @@ record ClusterHostFigures(Host host, PubSub pubsub) implements FigureSource {
         for (PubSub.TopicTraffic topic : pubsub.traffic()) {
             all.add(Figure.gauge("pinion_gossip_peers", "Peers that are subscribed, by topic", topic.peers())
                     .with("topic", topic.topic()));
-            all.add(Figure.counter("pinion_gossip_messages", "Good messages, by topic", topic.delivered())
+            all.add(Figure.counter("pinion_gossip_messages", "Valid messages, by topic", topic.delivered())
                     .with("topic", topic.topic()));
             all.add(Figure.counter("pinion_gossip_refused", "Messages that were refused, by topic", topic.refused())
                     .with("topic", topic.topic()));

@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the members of the cluster are, in the order in which they are dialled; and the lines of the peerstore file. No
- * I/O; not for several threads.
+ * The addresses of the cluster's members in dialling order, and their form in the peerstore file. No I/O; not
+ * thread-safe.
  */
 final class PeerAddressBook {
-    /** Priority of peers that are configured. */
+    /** The priority of configured peers. */
     static final int BEST = 0;
-    /** Priority of peers that could not be reached. */
+    /** The priority of peers that could not be reached. */
     static final int WORST = 9999;
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -59,16 +59,19 @@ final class PeerAddressBook {
     }
 
     /**
-     * An empty book.
+     * Creates an empty address book.
      *
-     * @param trusted whose peers go first
+     * @param trusted the peers that come first
      */
     PeerAddressBook(PeerId self, Predicate<PeerId> trusted) {
         this.self = self;
         this.trusted = trusted;
     }
 
-    /** Takes an address that ends in {@code /p2p/<id>}; this peer's own and further peers beyond the limit are ignored. */
+    /**
+     * Adds an address that ends in {@code /p2p/<id>}. Ignores this peer's own addresses, and new peers beyond the
+     * limit.
+     */
     void add(Multiaddr address, int priority) {
         PeerId peer = address.peerId().orElse(null);
         if (peer == null) {
@@ -83,7 +86,7 @@ final class PeerAddressBook {
         entry.addresses.add(address.withoutPeerId());
     }
 
-    /** The addresses of a peerstore file, in order; what does not start with a slash is ignored. */
+    /** Parses the addresses of a peerstore file, in order. Lines that do not start with a slash are ignored. */
     static List<Multiaddr> parse(List<String> lines) {
         List<Multiaddr> addresses = new ArrayList<>();
         for (String line : lines) {
@@ -100,7 +103,7 @@ final class PeerAddressBook {
         return addresses;
     }
 
-    /** All peers, the trusted ones first, then the best. */
+    /** All peers: the trusted ones first, then by priority. */
     List<PeerId> peers() {
         return entries.entrySet().stream()
                 .sorted(Comparator.comparing((Map.Entry<PeerId, Entry> entry) -> !trusted.test(entry.getKey()))
@@ -117,13 +120,13 @@ final class PeerAddressBook {
         return entries.containsKey(peer);
     }
 
-    /** Addresses of a peer, without {@code /p2p}. */
+    /** The addresses of a peer, without {@code /p2p}. */
     List<Multiaddr> addresses(PeerId peer) {
         Entry entry = entries.get(peer);
         return entry == null ? List.of() : List.copyOf(entry.addresses);
     }
 
-    /** A peer could not be reached: it goes behind the others. */
+    /** Moves an unreachable peer behind the others, unless it is configured. */
     void failed(PeerId peer) {
         Entry entry = entries.get(peer);
         if (entry != null && entry.priority != BEST) {
@@ -131,7 +134,7 @@ final class PeerAddressBook {
         }
     }
 
-    /** A peer told where it listens: that is what counts. */
+    /** Replaces the addresses of a peer with those that it announced. DNS names are kept. */
     void replace(PeerId peer, Collection<Multiaddr> addresses) {
         if (peer.equals(self) || addresses.isEmpty() || (entries.size() >= MAX_PEERS && !entries.containsKey(peer))) {
             return;
@@ -144,7 +147,7 @@ final class PeerAddressBook {
         addresses.forEach(address -> entry.addresses.add(address.withoutPeerId()));
     }
 
-    /** The lines of the peerstore file: names instead of numbers where a peer has any. */
+    /** The lines of the peerstore file. A peer that has DNS names is written with those only. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         peers().forEach(peer -> lines.addAll(lines(peer, addresses(peer))));

@@ -44,8 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster host connected: dials the known peers, the best first, again with growing pauses and when they are
- * lost, and in rounds; keeps the peerstore file up to date. Fields belong to the lane.
+ * Keeps the cluster host connected. It dials the known peers in order of priority, redials failed and lost peers with
+ * exponential backoff, tries further peers in periodic rounds, and keeps the peerstore file up to date. Fields belong
+ * to the lane.
  */
 public final class PeerConnector implements HostListener {
     static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
@@ -71,7 +72,7 @@ public final class PeerConnector implements HostListener {
     private final Random random;
     private final LinkedHashSet<PeerId> waiting = new LinkedHashSet<>();
     private final Set<PeerId> dialling = new HashSet<>();
-    /** Names that are tried until they are found: once each, however often the settings change. */
+    /** The {@code /dnsaddr} names that are being resolved, so that a change of settings starts no second retry loop. */
     private final Set<Multiaddr> lookedUp = new HashSet<>();
 
     private final Map<PeerId, Integer> failures = new HashMap<>();
@@ -85,8 +86,8 @@ public final class PeerConnector implements HostListener {
      * Does nothing until {@link #start}.
      *
      * @param file the peerstore file; it need not exist
-     * @param lowWater connections that are enough
-     * @param trusted whose connections are kept and come first
+     * @param lowWater the number of connected peers at which dialling stops
+     * @param trusted the peers that are dialled first and whose connections are protected
      */
     PeerConnector(Host host, Path file, int lowWater, Predicate<PeerId> trusted, Executors executors) {
         this.host = host;
@@ -98,7 +99,7 @@ public final class PeerConnector implements HostListener {
         random = new Random(executors.nanoTime());
     }
 
-    /** Reads the file and dials; {@code configured} peers come first and are never forgotten. */
+    /** Reads the file and starts dialling. The {@code configured} peers come first and their addresses never expire. */
     void start(List<Multiaddr> configured) {
         lane.execute(() -> {
             configured.forEach(address -> addAddress(address, PeerAddressBook.BEST, Peerstore.PERMANENT));
@@ -111,7 +112,7 @@ public final class PeerConnector implements HostListener {
         });
     }
 
-    /** Takes other settings while it runs. */
+    /** Applies changed settings while running. */
     void configure(List<Multiaddr> configured, int enough) {
         lane.execute(() -> {
             lowWater = enough;
@@ -122,7 +123,7 @@ public final class PeerConnector implements HostListener {
         });
     }
 
-    /** Notes where a peer is; a name without a peer is looked up first. */
+    /** Records a peer's address. A {@code /dnsaddr} name without a peer id is resolved first. */
     private void addAddress(Multiaddr address, int priority, Duration ttl) {
         if (address.peerId().isEmpty() && address.has("dnsaddr")) {
             if (lookedUp.add(address)) {
@@ -151,7 +152,7 @@ public final class PeerConnector implements HostListener {
                     }
                     if (attempt == 1) {
                         LOG.info(
-                                "peers of {} are not known yet: {}",
+                                "cannot resolve {} yet, retrying: {}",
                                 name,
                                 reason(failure).getMessage());
                     }
@@ -159,7 +160,7 @@ public final class PeerConnector implements HostListener {
                 }));
     }
 
-    /** Found on the local network: dialled at once, unless it failed shortly before. */
+    /** Dials a peer that was discovered on the local network, unless the last attempt failed. */
     void found(PeerAddresses peer) {
         lane.execute(() -> {
             if (!peer.id().equals(host.id()) && !isConnected(peer.id())) {
@@ -186,7 +187,7 @@ public final class PeerConnector implements HostListener {
         });
     }
 
-    /** A peer has become a member, perhaps after a removal. */
+    /** Accepts a peer that has become a member, even if it was removed earlier. */
     public void readmit(PeerId peer) {
         lane.executeAlways(() -> {
             if (removed.remove(peer) && isConnected(peer)) {
@@ -195,7 +196,7 @@ public final class PeerConnector implements HostListener {
         });
     }
 
-    /** Somebody else is trusted now. */
+    /** Called when the set of trusted peers has changed. */
     void trustChanged() {
         lane.execute(this::protect);
     }
@@ -208,7 +209,7 @@ public final class PeerConnector implements HostListener {
         }
     }
 
-    /** Known peers with another network secret, and a sentence about each. Any thread. */
+    /** The known peers that have another network secret, each with an explanation for the operator. Any thread. */
     Map<PeerId, String> secretMismatches() {
         return Map.copyOf(secretMismatches);
     }
@@ -218,7 +219,7 @@ public final class PeerConnector implements HostListener {
         if (info.protocols().contains(Versions.RPC_PROTOCOL)) {
             lane.execute(() -> {
                 if (removed.contains(info.id())) {
-                    return; // it runs for some seconds after its removal
+                    return; // a removed peer keeps running for a few seconds
                 }
                 book.replace(info.id(), info.addresses());
                 protections.update(info.id());
@@ -284,14 +285,16 @@ public final class PeerConnector implements HostListener {
                 logFailure(peer, count, reason(failure));
                 lane.schedule(backoff(count), () -> requestDial(peer));
             } else {
-                // found by chance, it may belong to others: tried again in the next round
+                // A discovered peer may belong to another cluster, so it is only retried in the next round.
                 LOG.debug("cannot connect to {}: {}", peer, reason(failure).getMessage());
             }
         }
         dialNext();
     }
 
-    /** A peer that is away comes back by itself; one with another secret needs somebody who compares the files. */
+    /**
+     * An offline peer returns by itself, but a different secret needs an operator, so only that is logged as an error.
+     */
     private void logFailure(PeerId peer, int count, Throwable reason) {
         boolean secretDiffers = NetworkException.isSecretDiffers(reason);
         String text = String.valueOf(reason.getMessage());
@@ -309,13 +312,13 @@ public final class PeerConnector implements HostListener {
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
-    /** The pause after so many failures in a row. */
+    /** The backoff after this many consecutive failures. */
     static Duration backoff(int failures) {
         Duration pause = FIRST_BACKOFF.multipliedBy(1L << Math.min(failures - 1, 10));
         return pause.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : pause;
     }
 
-    /** Tries some of all the peers that are known from anywhere, in no order, while there are too few connections. */
+    /** Dials a random sample of all known peers while there are too few connections. */
     private void round() {
         Set<PeerId> known = new HashSet<>(host.peerstore().peers());
         known.addAll(book.peers());
@@ -348,7 +351,7 @@ public final class PeerConnector implements HostListener {
         }
     }
 
-    /** Members first, then everybody else who may be one and is somewhere. */
+    /** Saves the members first, then every other peer that has an address and may be a member. */
     private void saveAll() {
         List<String> lines = book.lines();
         for (PeerId peer : host.peerstore().peers()) {
@@ -367,7 +370,7 @@ public final class PeerConnector implements HostListener {
         file.write(lines);
     }
 
-    /** Writes the file for the last time and stops dialling. */
+    /** Saves the peerstore file and stops dialling. */
     void close() {
         lane.execute(() -> {
             protections.close();

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peerstore file: an address a line. It is replaced as a whole, so that a crash leaves the old one or the new one,
- * and keeps its permissions. Not for several threads.
+ * The peerstore file, with one address a line. It is replaced atomically, so that a crash leaves either the old or the
+ * new version, and it keeps its permissions. Not thread-safe.
  */
 final class PeerstoreFile {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -40,7 +40,7 @@ final class PeerstoreFile {
         this.file = file;
     }
 
-    /** The lines; none when the file is not there or cannot be read, which is logged. */
+    /** Returns the lines; none if the file is missing or unreadable. An unreadable file is logged. */
     List<String> read() {
         try {
             long size = Files.size(file);
@@ -59,14 +59,14 @@ final class PeerstoreFile {
         }
     }
 
-    /** Writes these lines, unless there are none or they are there already; a failure is logged. */
+    /** Writes these lines, unless they are empty or unchanged. A failure is logged. */
     void write(List<String> lines) {
         if (!lines.isEmpty()) {
             replace(lines);
         }
     }
 
-    /** As {@link #write}, and no lines empty the file. */
+    /** Like {@link #write}, but an empty list empties the file. */
     void replace(List<String> lines) {
         StringBuilder text = new StringBuilder();
         lines.forEach(line -> text.append(line).append('\n'));
@@ -86,7 +86,7 @@ final class PeerstoreFile {
         try {
             DurableFiles.replace(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
-            // a file that is mounted by itself, or whose folder is not ours, can only be written in place
+            // A file that is a mount point, or whose folder is read-only, can only be written in place.
             if (!Files.isWritable(file)) {
                 throw e;
             }

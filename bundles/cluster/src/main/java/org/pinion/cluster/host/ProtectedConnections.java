@@ -21,8 +21,8 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Registration;
 
 /**
- * Keeps the connections of trusted members when there are too many connections. At most as many as the low water mark
- * are kept so: else those that trust everybody could never close any. Not for several threads.
+ * Protects the connections of trusted members from being trimmed by the connection manager. At most as many as the low
+ * watermark are protected; otherwise a peer that trusts everybody could never close any. Not thread-safe.
  */
 final class ProtectedConnections {
     private final Host host;
@@ -30,18 +30,18 @@ final class ProtectedConnections {
     private final Predicate<PeerId> trusted;
     private final Map<PeerId, Registration> kept = new HashMap<>();
 
-    ProtectedConnections(Host host, int most, Predicate<PeerId> trusted) {
+    ProtectedConnections(Host host, int limit, Predicate<PeerId> trusted) {
         this.host = host;
-        this.limit = most;
+        this.limit = limit;
         this.trusted = trusted;
     }
 
-    /** Keeps so many from now on; more that are kept already stay so until they go. */
+    /** Changes the limit. Peers that are protected already stay so until they disconnect. */
     void limit(int wanted) {
         limit = wanted;
     }
 
-    /** A connected member: kept if it is trusted, no longer if it is not. */
+    /** Protects a connected member if it is trusted, and releases it if it is not. */
     void update(PeerId member) {
         if (!trusted.test(member)) {
             release(member);
@@ -50,7 +50,7 @@ final class ProtectedConnections {
         }
     }
 
-    /** A peer went away by itself. */
+    /** Ends the protection of a peer. */
     void release(PeerId member) {
         Registration registration = kept.remove(member);
         if (registration != null) {

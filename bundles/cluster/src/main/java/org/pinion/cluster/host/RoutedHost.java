@@ -45,8 +45,8 @@ import org.pinion.libp2p.api.StreamHandler;
 import org.pinion.libp2p.api.Traffic;
 
 /**
- * A host that asks the routing, while there is one, where a peer is that cannot be reached at any known address, and then
- * tries once more. Any thread.
+ * A host that falls back to peer routing: if a peer is unreachable at all known addresses, it looks the peer up in the
+ * DHT and tries once more. Any thread.
  */
 public final class RoutedHost implements Host {
     private final Host host;
@@ -59,21 +59,21 @@ public final class RoutedHost implements Host {
     }
 
     /**
-     * Over another host.
+     * Wraps a host.
      *
-     * @param strangers known peers that have another network secret, and what they are told to be
+     * @param secretMismatches the known peers that have another network secret, each with an explanation
      */
-    public RoutedHost(Host host, Supplier<Map<PeerId, String>> strangers) {
+    public RoutedHost(Host host, Supplier<Map<PeerId, String>> secretMismatches) {
         this.host = host;
-        this.secretMismatches = strangers;
+        this.secretMismatches = secretMismatches;
     }
 
-    /** Known peers that cannot be connected because they have another network secret, each with a sentence about it. */
+    /** The known peers that cannot connect because they have another network secret, each with an explanation. */
     public Map<PeerId, String> secretMismatches() {
         return secretMismatches.get();
     }
 
-    /** What keeps the peerstore of this host; null before it is open. */
+    /** The connector that maintains this host's peerstore; null until the host is open. */
     public @Nullable PeerConnector connector() {
         return connector;
     }
@@ -82,12 +82,12 @@ public final class RoutedHost implements Host {
         connector = peers;
     }
 
-    /** The host that never asks, for the routing itself. */
+    /** The wrapped host, which never uses routing. The routing itself runs on it. */
     Host delegate() {
         return host;
     }
 
-    /** From now on this routing is asked; null for none. */
+    /** Sets the routing to use; null for none. */
     void route(@Nullable Routing now) {
         routing = now;
     }
@@ -117,7 +117,7 @@ public final class RoutedHost implements Host {
             if (failure != null) {
                 result.completeExceptionally(cause(failure));
             } else if (!result.complete(stream)) {
-                // the caller has given up, nobody else would ever close it
+                // The caller has given up, and nobody else would close the stream.
                 stream.reset(Stream.RESET_NONE);
             }
         });
@@ -138,7 +138,7 @@ public final class RoutedHost implements Host {
         });
     }
 
-    /** True if the peer may be somewhere else than where we looked. */
+    /** Whether the dial failed in a way that another address could fix. */
     private static boolean mayHaveMoved(Throwable failure) {
         return cause(failure) instanceof NetworkException network
                 && (network.reason() == Reason.NO_ADDRESS || network.reason() == Reason.DIAL_FAILED);
@@ -148,7 +148,7 @@ public final class RoutedHost implements Host {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    // ---- everything else is the host's ----
+    // The remaining methods only delegate.
 
     @Override
     public PeerId id() {

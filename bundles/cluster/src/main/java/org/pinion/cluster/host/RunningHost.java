@@ -53,7 +53,10 @@ import org.pinion.spi.observations.FigureSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open cluster host with everything on it that this bundle owns. Its owner calls it from one thread at a time. */
+/**
+ * A running cluster host with its pubsub, routing, discovery and registered services. Its owner calls it from one
+ * thread at a time.
+ */
 final class RunningHost {
     private static final int MAX_MESSAGE_BYTES = 1 << 20;
     private static final int PEER_QUEUE = 128;
@@ -75,14 +78,14 @@ final class RunningHost {
     private @Nullable Registration discovery;
 
     /**
-     * What opens a host.
+     * What is needed to open a host.
      *
      * @param hosts opens the host itself
-     * @param pubsubs opens publish-subscribe on it
-     * @param secrets identity and network secret
-     * @param folder where the peerstore file is
+     * @param pubsubs opens pubsub on the host
+     * @param secrets the identity and the network secret
+     * @param folder the folder of the peerstore file
      * @param executors time and threads
-     * @param trusted whose connections are kept and whose addresses come first
+     * @param trusted the peers whose connections are protected and whose addresses come first
      */
     record Dependencies(
             HostFactory hosts,
@@ -96,40 +99,40 @@ final class RunningHost {
             BundleContext context,
             RoutedHost host,
             PubSub pubsub,
-            PeerConnector keeper,
+            PeerConnector connector,
             Registration registration,
             List<ServiceRegistration<?>> services) {
         this.context = context;
         this.host = host;
         this.pubsub = pubsub;
-        this.connector = keeper;
+        this.connector = connector;
         this.registration = registration;
         this.services = services;
     }
 
     /**
-     * Opens a host, registers its services and starts to dial.
+     * Opens a host, registers its services and starts dialling.
      *
      * @throws IllegalStateException if it cannot listen; the message names the address
      */
-    static RunningHost open(BundleContext context, Dependencies means, ClusterSettings settings) {
-        Host host = host(means, settings);
+    static RunningHost open(BundleContext context, Dependencies dependencies, ClusterSettings settings) {
+        Host host = host(dependencies, settings);
         PubSub pubsub;
         try {
-            pubsub = means.pubsubs.open(host, pubsubSettings(settings));
+            pubsub = dependencies.pubsubs.open(host, pubsubSettings(settings));
         } catch (RuntimeException e) {
             host.close();
             throw e;
         }
-        Path file = means.folder.root().resolve(settings.peerstoreFile());
-        PeerConnector keeper =
-                new PeerConnector(host, file, settings.connections().low(), means.trusted, means.executors);
-        Registration registration = host.listen(keeper);
+        Path file = dependencies.folder.root().resolve(settings.peerstoreFile());
+        PeerConnector connector =
+                new PeerConnector(host, file, settings.connections().low(), dependencies.trusted, dependencies.executors);
+        Registration registration = host.listen(connector);
         ClusterLog.listening(host.addresses().stream()
                 .map(address -> address.withPeerId(host.id()))
                 .toList());
-        RoutedHost routed = new RoutedHost(host, keeper::secretMismatches);
-        routed.setConnector(keeper);
+        RoutedHost routed = new RoutedHost(host, connector::secretMismatches);
+        routed.setConnector(connector);
         List<ServiceRegistration<?>> services = new ArrayList<>();
         services.add(context.registerService(Host.class, routed, forCluster()));
         services.add(context.registerService(PubSub.class, pubsub, forCluster()));
@@ -137,46 +140,47 @@ final class RunningHost {
         services.add(context.registerService(FigureSource.class, new ClusterHostFigures(host, pubsub), null));
         List<Multiaddr> configured = new ArrayList<>(settings.peerAddresses());
         configured.addAll(settings.bootstrap());
-        keeper.start(configured);
-        return new RunningHost(context, routed, pubsub, keeper, registration, services);
+        connector.start(configured);
+        return new RunningHost(context, routed, pubsub, connector, registration, services);
     }
 
-    /** Takes what a running host can: no connection is lost. */
+    /** Applies the settings that a running host can change, without dropping a connection. */
     void configure(ClusterSettings settings) {
         host.delegate().limit(limits(settings), settings.dialPeerTimeout());
         pubsub.configure(pubsubSettings(settings));
         connector.configure(settings.peerAddresses(), settings.connections().low());
     }
 
-    /** Takes what the section says of being reached, and of helping others to be. */
+    /** Applies the settings for NAT traversal: the relay service and port mapping. */
     void configureNatTraversal(@Nullable ClusterConfig config) {
         host.relay(config != null && config.relays());
         host.mapPorts(config != null && config.mapsPorts());
     }
 
-    private static Host host(Dependencies means, ClusterSettings settings) {
+    private static Host host(Dependencies dependencies, ClusterSettings settings) {
         NetworkSecret secret =
-                means.secrets.clusterSecret().map(NetworkSecret::of).orElse(null);
+                dependencies.secrets.clusterSecret().map(NetworkSecret::of).orElse(null);
         if (secret == null) {
             ClusterLog.openNetwork();
         }
-        HostSettings wanted = HostSettings.of(means.secrets.privateKey())
+        HostSettings wanted = HostSettings.of(dependencies.secrets.privateKey())
                 .withSecret(secret)
                 .withListen(settings.listen())
                 .withAnnounce(settings.announce(), settings.noAnnounce())
                 .withVersions(Versions.AGENT, "")
                 .withLimits(limits(settings), settings.dialPeerTimeout());
         try {
-            return means.hosts.open(wanted);
+            return dependencies.hosts.open(wanted);
         } catch (IOException e) {
-            // its message names the address; the cause would hide it in the line that the operator sees
+            // The message names the address. With a cause attached, the operator would be shown the cause's message
+            // instead.
             throw new IllegalStateException(e.getMessage());
         }
     }
 
     /**
-     * Connection manager and resource manager. The host bounds received bytes by the heap anyway: a larger limit of
-     * memory, or none, cannot be honoured by it.
+     * The limits of the connection manager and the resource manager. The host always bounds received bytes by the heap
+     * size, so it cannot honour a larger or unlimited memory setting.
      */
     static ConnectionLimits limits(ClusterSettings settings) {
         ClusterSettings.Connections connections = settings.connections();
@@ -225,7 +229,7 @@ final class RunningHost {
         return properties;
     }
 
-    /** Finds peers with the help of others from now on. */
+    /** Starts peer routing through the DHT. */
     void route(Routings routings) {
         unroute();
         try {
@@ -234,11 +238,11 @@ final class RunningHost {
             host.route(opened);
             routingService = context.registerService(Routing.class, opened, forCluster());
         } catch (IllegalStateException e) {
-            LOG.warn("peers are not found with the help of others: {}", e.getMessage());
+            LOG.warn("cannot start peer routing (DHT): {}", e.getMessage());
         }
     }
 
-    /** Only known addresses count from now on. */
+    /** Stops peer routing; only known addresses are dialled afterwards. */
     void unroute() {
         Routing old = routing;
         ServiceRegistration<?> service = routingService;
@@ -253,7 +257,7 @@ final class RunningHost {
         }
     }
 
-    /** Finds peers on the local network from now on, with these means; with null not any more. */
+    /** Starts discovery on the local network, or stops it if {@code wanted} is null. */
     void discover(@Nullable LocalDiscoveries wanted) {
         if (Objects.equals(wanted, discovering)) {
             return;
@@ -269,12 +273,12 @@ final class RunningHost {
         }
     }
 
-    /** Somebody else is trusted now. */
+    /** Called when the set of trusted peers has changed. */
     void trustChanged() {
         connector.trustChanged();
     }
 
-    /** Saves the peers, takes the services away and closes the host. */
+    /** Saves the peerstore, unregisters the services and closes the host. */
     void close() {
         discover(null);
         connector.close();

@@ -38,7 +38,7 @@ import org.pinion.spi.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks every member, one after another, whom it sees. For one drawing. */
+/** Builds one connection graph by asking each member in turn for its cluster peers and IPFS peers. Used once. */
 final class ConnectGraphBuilder {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -67,7 +67,7 @@ final class ConnectGraphBuilder {
     }
 
     CompletionStage<ConnectGraph> draw() {
-        return workers.call("too many calls at once", this::survey);
+        return workers.call("too many concurrent calls", this::survey);
     }
 
     private ConnectGraph survey() {
@@ -83,7 +83,7 @@ final class ConnectGraphBuilder {
                     note(member, info, links);
                 }
             } catch (ClusterException e) {
-                LOG.debug("{} cannot be asked for its peers: {}", member, e.getMessage());
+                LOG.debug("cannot list the peers of {}: {}", member, e.getMessage());
             }
         }
         return new ConnectGraph(self, names, ipfsLinks, clusterLinks, trustLinks, clusterToIpfs);
@@ -117,7 +117,7 @@ final class ConnectGraphBuilder {
             return answer == null ? List.of() : answer.peers();
         } catch (RuntimeException e) {
             LOG.debug(
-                    "swarm of {} is not known: {}",
+                    "cannot list the IPFS peers of {}: {}",
                     member,
                     ClusterException.of(e).getMessage());
             return List.of();

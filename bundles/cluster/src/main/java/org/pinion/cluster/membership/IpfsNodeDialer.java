@@ -30,24 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects this peer's IPFS node to those of the members, and dials one that is not connected again, less and less often:
- * content comes from nodes that are connected. Called in the lane that it is given.
+ * Connects this peer's IPFS node to those of the members, because it fetches content from connected nodes. A node that
+ * is not connected is redialled with backoff. All methods are called in the lane that the constructor gets.
  */
 final class IpfsNodeDialer {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-    /** Rounds between two attempts, at most. */
+    /** The most rounds between two attempts. */
     private static final int LONGEST_PAUSE = 30;
 
     private final Part<PinTracker> tracker;
     private final Part<IpfsSwarm> swarm;
     private final Executor lane;
     private final Map<PeerId, Node> nodes = new HashMap<>();
-    /** Members whose node is not connected as far as is known, and how often it was dialled. */
+    /** The members whose node is not known to be connected, each with the number of failed dials. */
     private final Map<PeerId, Integer> unconnected = new HashMap<>();
 
     private long round;
 
-    /** An IPFS node; its addresses have its id. */
+    /** An IPFS node. Each of its addresses ends in its id. */
     private record Node(PeerId id, List<Multiaddr> addresses) {}
 
     IpfsNodeDialer(LocalPeer peer, Executor lane) {
@@ -56,18 +56,21 @@ final class IpfsNodeDialer {
         this.lane = lane;
     }
 
-    /** Whether a member's node is known. */
+    /** Whether the IPFS node of a member is known. */
     boolean knows(PeerId member) {
         return nodes.containsKey(member);
     }
 
-    /** The connection to a member ended. */
+    /** Forgets the node of a member that has disconnected. */
     void forget(PeerId member) {
         nodes.remove(member);
         unconnected.remove(member);
     }
 
-    /** Takes what a member says of its node; nothing when the node has not told it yet. */
+    /**
+     * Records and dials the node that a member reports. Does nothing if the member does not know its node's addresses
+     * yet.
+     */
     void learn(PeerId member, @Nullable IpfsId told) {
         PeerId id = told == null ? null : told.id();
         if (told == null || id == null || told.addresses().isEmpty()) {
@@ -79,7 +82,7 @@ final class IpfsNodeDialer {
         dial(member, node);
     }
 
-    /** This peer has another IPFS node, which knows nobody yet. */
+    /** Dials all nodes, because this peer's IPFS node was replaced and has no connections. */
     void dialAll() {
         nodes.forEach((member, node) -> {
             unconnected.put(member, 0);
@@ -87,7 +90,7 @@ final class IpfsNodeDialer {
         });
     }
 
-    /** Called again and again: dials those whose turn it is. */
+    /** Called once a round: redials the nodes whose backoff has elapsed. */
     void redialDue() {
         round++;
         for (Map.Entry<PeerId, Integer> waiting : Map.copyOf(unconnected).entrySet()) {
@@ -109,7 +112,7 @@ final class IpfsNodeDialer {
     private void dial(PeerId member, Node node) {
         IpfsSwarm ours = swarm.now();
         if (ours == null) {
-            return; // dialAll follows when there is one
+            return; // dialAll is called when an IPFS connector appears
         }
         ours.connect(node.addresses())
                 .thenCompose(tried -> ours.swarmPeers())

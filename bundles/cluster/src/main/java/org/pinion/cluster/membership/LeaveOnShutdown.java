@@ -84,7 +84,7 @@ final class LeaveOnShutdown implements EventHook {
         ClusterLog.leaving();
         try {
             if (quorum.now() == null) {
-                // Under CRDT this fails, and the peer is expected back: a drain at every restart would be in vain.
+                // Under CRDT this fails, and the peer is expected back, so a drain at every restart would be wasted.
                 BlockingWaits.await(changes.removePeer(self), MAX_DRAIN);
             } else {
                 remover.remove(self, MAX_DRAIN);

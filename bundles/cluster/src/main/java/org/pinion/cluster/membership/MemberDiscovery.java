@@ -47,9 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets to know every cluster peer that a connection leads to: counts it as a member at once, learns from it where the
- * other members are and connects to them, and connects the IPFS nodes of both. Joins the peers of {@code --bootstrap}.
- * Fields belong to the lane.
+ * Handles each cluster peer that connects: counts it as alive at once, learns the addresses of the other members from
+ * it and connects to them, and connects the two IPFS nodes. Also joins the peers given with {@code --bootstrap}. Fields
+ * belong to the lane.
  */
 final class MemberDiscovery implements HostListener {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -92,12 +92,12 @@ final class MemberDiscovery implements HostListener {
         nodes = new IpfsNodeDialer(peer, lane);
     }
 
-    /** Starts the rounds that catch up with what failed. */
+    /** Starts the periodic rounds that retry whatever failed. */
     void start() {
         lane.execute(this::round);
     }
 
-    /** Some part came or went. */
+    /** Called when a component was added, removed or replaced. */
     void partsChanged() {
         lane.execute(this::rebind);
     }
@@ -146,7 +146,7 @@ final class MemberDiscovery implements HostListener {
             }
             ClusterException reason = ClusterException.of(failure);
             ClusterLog.bootstrapFailed(address, String.valueOf(reason.getMessage()));
-            // an address without a peer id stays wrong
+            // An address without a peer id can never succeed, so it is not retried.
             if (attempt < MAX_BOOTSTRAPS && reason.code() != ErrorCode.BAD_REQUEST) {
                 Duration pause = FIRST_RETRY.multipliedBy(1L << Math.min(attempt - 1, 5));
                 lane.schedule(pause, () -> bootstrap(address, attempt + 1));
@@ -179,10 +179,10 @@ final class MemberDiscovery implements HostListener {
                     querying.remove(peer);
                     if (failure != null || info == null) {
                         LOG.debug(
-                                "{} does not tell who it is yet: {}",
+                                "cannot get the identity of {} yet: {}",
                                 peer,
                                 failure == null
-                                        ? "empty answer"
+                                        ? "empty response"
                                         : ClusterException.of(failure).getMessage());
                         return;
                     }

@@ -79,7 +79,7 @@ final class PeerRemover implements PeerRemoval {
     private final Lane timers;
     private volatile boolean closed;
 
-    /** {@code forget} takes a peer out of the peerstore. */
+    /** {@code forget} removes a peer from the peerstore. */
     PeerRemover(LocalPeer peer, PlacementModule placement, Consumer<PeerId> forget) {
         self = peer.id();
         executors = peer.executors();
@@ -105,7 +105,7 @@ final class PeerRemover implements PeerRemoval {
     /**
      * Runs a removal to its end. Blocks.
      *
-     * @param limit how long the drain may take; null = as long as it makes progress
+     * @param limit how long the drain may take; null for as long as it makes progress
      */
     void remove(PeerId peer, @Nullable Duration limit) {
         long began = executors.nanoTime();
@@ -195,7 +195,7 @@ final class PeerRemover implements PeerRemoval {
         BlockingWaits.await(over, time.plus(PROBE_TIMEOUT));
     }
 
-    /** One removal, as a sequence of steps between which progress is reported. For one thread. */
+    /** One removal, as a sequence of steps between which progress is reported. Not thread-safe. */
     private final class Removal implements Cursor<Progress> {
         private final PeerId peer;
         private final boolean force;
@@ -247,7 +247,7 @@ final class PeerRemover implements PeerRemoval {
                             .thenComparing(member -> !policy.isTrusted(member)))
                     .toList();
             if (!hasMembers) {
-                // The refusal of the consensus must not pass for the end of a drain that never ran.
+                // The consensus will refuse the removal, which must not look like the end of a drain that never ran.
                 PinRules.checkWritable(config.get().settings());
                 if (others.isEmpty() && state.get().size() > 0) {
                     throw new ClusterException(
@@ -353,11 +353,14 @@ final class PeerRemover implements PeerRemoval {
             }
         }
 
-        /** The peer is gone already, so nobody has a reason to run the removal again. */
+        /**
+         * Finishes the last pass after the client has left: the peer is gone already, so nobody would run the removal
+         * again.
+         */
         private void finishInBackground(DrainPass pass) {
-            workers.call("too many calls at once", () -> {
+            workers.call("too many concurrent calls", () -> {
                         while (!closed && pass.advance()) {
-                            // each call does a batch
+                            // each call processes one batch
                         }
                         return null;
                     })

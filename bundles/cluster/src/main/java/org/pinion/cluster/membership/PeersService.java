@@ -51,7 +51,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 
-/** The members: who they are, how they come and go. */
+/** Implements {@link Peers}: lists the members, adds and removes peers, and joins a cluster. */
 final class PeersService implements Peers {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
@@ -126,7 +126,7 @@ final class PeersService implements Peers {
         for (PeerId member : this.consensus.get().peers()) {
             answers.put(member, ask(member));
         }
-        // no members, they cannot be: but who looks for a missing peer looks here first
+        // Peers with another secret cannot be members, but this list is where an operator looks for a missing peer.
         if (this.host.now() instanceof RoutedHost routed) {
             routed.secretMismatches()
                     .forEach((stranger, reason) -> answers.putIfAbsent(
@@ -135,7 +135,7 @@ final class PeersService implements Peers {
         return new Answers(answers.values().iterator());
     }
 
-    /** A member's identity; null if it does not let us ask. */
+    /** Asks a member for its identity; completes with null if the member does not trust this peer. */
     private CompletableFuture<@Nullable PeerInfo> ask(PeerId member) {
         CompletionStage<@Nullable PeerInfo> answer = member.equals(self)
                 ? id()
@@ -143,7 +143,7 @@ final class PeersService implements Peers {
         return answer.handle((info, failure) -> {
                     if (failure == null) {
                         return info == null
-                                ? PeerInfo.failed(member, "empty answer")
+                                ? PeerInfo.failed(member, "empty response")
                                 : info.withProblems(directory.problems(member))
                                         .withReachability(directory.reachability(member));
                     }
@@ -155,7 +155,7 @@ final class PeersService implements Peers {
                 .toCompletableFuture();
     }
 
-    /** Answers in the order of the members; each call has its own time limit. */
+    /** The responses in the order of the members. Each call has its own timeout. */
     private record Answers(Iterator<CompletableFuture<@Nullable PeerInfo>> waiting) implements Cursor<PeerInfo> {
         @Override
         public @Nullable PeerInfo next() {
@@ -196,7 +196,7 @@ final class PeersService implements Peers {
 
     private PeerInfo withSelfAsMember(@Nullable PeerInfo info) {
         if (info == null) {
-            throw new ClusterException(ErrorCode.INTERNAL, "the new peer gave an empty answer");
+            throw new ClusterException(ErrorCode.INTERNAL, "the new peer sent an empty response");
         }
         if (info.clusterPeers().contains(self)) {
             return info;
@@ -218,7 +218,7 @@ final class PeersService implements Peers {
 
     @Override
     public CompletionStage<Void> remove(PeerId peer) {
-        return local.workers().call("too many calls at once", () -> {
+        return local.workers().call("too many concurrent calls", () -> {
             remover.remove(peer, null);
             return null;
         });
@@ -233,13 +233,13 @@ final class PeersService implements Peers {
             PeerId peer = address.peerId()
                     .orElseThrow(() -> new ClusterException(
                             ErrorCode.BAD_REQUEST,
-                            "address to join must end in /p2p/<peer id>, or be a /dnsaddr name that leads to such: "
+                            "address to join must end in /p2p/<peer id>, or be a /dnsaddr name that resolves to one: "
                                     + address));
             return join(peer, List.of(address.withoutPeerId()));
         });
     }
 
-    /** Tries the peers behind a name one after another. */
+    /** Tries the peers that a {@code /dnsaddr} name resolves to, one after another. */
     private CompletionStage<Void> joinOneOf(Multiaddr name, List<Multiaddr> found) {
         Map<PeerId, List<Multiaddr>> peers = new LinkedHashMap<>();
         found.forEach(address -> address.peerId()
@@ -250,7 +250,7 @@ final class PeersService implements Peers {
             return CompletableFuture.completedFuture(null);
         }
         CompletionStage<Void> joined = CompletableFuture.failedFuture(
-                new ClusterException(ErrorCode.NOT_FOUND, name + " leads to no address that ends in /p2p/<peer id>"));
+                new ClusterException(ErrorCode.NOT_FOUND, name + " resolves to no address that ends in /p2p/<peer id>"));
         for (Map.Entry<PeerId, List<Multiaddr>> peer : peers.entrySet()) {
             joined = joined.exceptionallyCompose(failure -> join(peer.getKey(), peer.getValue()));
         }

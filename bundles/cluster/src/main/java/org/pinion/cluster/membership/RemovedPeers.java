@@ -27,8 +27,8 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Part;
 
 /**
- * Takes removed peers out of the peerstore. Where the consensus has a member list, every peer watches it, since only the
- * peer that ran the removal hears of it directly. Fields belong to the lane.
+ * Removes former members from the peerstore. Where the consensus has a member list, every peer watches it, since only
+ * the peer that ran the removal learns of it directly. Fields belong to the lane.
  */
 final class RemovedPeers {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -55,13 +55,13 @@ final class RemovedPeers {
 
     /** Forgets a peer's addresses until it joins again. Any thread. */
     void forget(PeerId peer) {
-        withConnector(keeper -> keeper.forget(peer));
+        withConnector(connector -> connector.forget(peer));
     }
 
     private void withConnector(Consumer<PeerConnector> change) {
-        PeerConnector keeper = host.now() instanceof RoutedHost routed ? routed.connector() : null;
-        if (keeper != null) {
-            change.accept(keeper);
+        PeerConnector connector = host.now() instanceof RoutedHost routed ? routed.connector() : null;
+        if (connector != null) {
+            change.accept(connector);
         }
     }
 
@@ -81,7 +81,7 @@ final class RemovedPeers {
             members.stream().filter(member -> !now.contains(member)).forEach(this::forget);
         }
         withConnector(
-                keeper -> now.stream().filter(peer -> !members.contains(peer)).forEach(keeper::readmit));
+                connector -> now.stream().filter(peer -> !members.contains(peer)).forEach(connector::readmit));
         members = now;
         hadMemberList = hasMemberList;
     }

@@ -33,7 +33,7 @@ import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.spi.rpc.SharedSettings;
 
-/** Finds what two peers are set to differently and should not be. */
+/** Compares the settings that should be equal on all members between this peer and another. */
 final class SettingsComparison {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -80,7 +80,7 @@ final class SettingsComparison {
         return RpcFailures.isUnknownMethod(cause)
                 ? new ClusterException(
                         ErrorCode.NOT_SUPPORTED,
-                        "peer " + peer + " cannot tell its settings: it runs another program, or an older version",
+                        "peer " + peer + " cannot report its settings: it runs another program, or an older version",
                         cause)
                 : cause;
     }

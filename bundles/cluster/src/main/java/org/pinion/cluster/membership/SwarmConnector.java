@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects this peer's IPFS node to those of all members: some time after the peer got ready, and one ping interval after
- * it joined another. What {@link MemberDiscovery} could not connect, because the node was away then, is connected here.
- * Fields belong to the lane.
+ * Connects this peer's IPFS node to those of all members: a configured delay after the peer became ready, and one ping
+ * interval after it joined a cluster. This covers the nodes that {@link MemberDiscovery} could not connect because they
+ * were offline. Fields belong to the lane.
  */
 final class SwarmConnector {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -51,9 +51,7 @@ final class SwarmConnector {
     private final Lane lane;
     private @Nullable Cancellable planned;
 
-    /**
-     * Nothing is planned yet.
-     */
+    /** Schedules nothing until {@link #start} or {@link #joined}. */
     SwarmConnector(LocalPeer peer, Peers peers) {
         config = peer.part(ClusterConfig.class);
         swarm = peer.part(IpfsSwarm.class);
@@ -62,7 +60,7 @@ final class SwarmConnector {
         lane = peer.executors().lane("cluster.swarms", MAX_QUEUED);
     }
 
-    /** The peer is ready. */
+    /** Schedules the first round; called when the peer is ready. */
     void start() {
         IpfsSwarm swarm = this.swarm.now();
         lane.execute(() -> {
@@ -73,7 +71,7 @@ final class SwarmConnector {
         });
     }
 
-    /** This peer joined another; many joins at once are followed by one round. */
+    /** Schedules a round after this peer has joined a cluster. Joins in quick succession share one round. */
     void joined() {
         ClusterConfig config = this.config.now();
         Duration delay = config == null ? FALLBACK : config.settings().monitorPingInterval();
@@ -90,7 +88,7 @@ final class SwarmConnector {
         try {
             workers.execute(this::connectAll);
         } catch (RejectedExecutionException full) {
-            LOG.warn("IPFS nodes of the members are not connected: too much to do");
+            LOG.warn("cannot connect to the IPFS nodes of the members: all workers are busy");
         }
     }
 
@@ -104,7 +102,7 @@ final class SwarmConnector {
                 }
             }
         } catch (ClusterException e) {
-            LOG.warn("IPFS nodes of the members are not connected: {}", e.getMessage());
+            LOG.warn("cannot connect to the IPFS nodes of the members: {}", e.getMessage());
             return;
         }
         IpfsSwarm swarm = this.swarm.now();

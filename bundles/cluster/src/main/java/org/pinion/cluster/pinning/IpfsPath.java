@@ -18,14 +18,14 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Paths of content: {@code /ipfs/…}, {@code /ipns/…}, {@code /ipld/…}, or a CID with or without something behind it. */
+/** Parses content paths: {@code /ipfs/…}, {@code /ipns/…}, {@code /ipld/…}, or a CID with an optional subpath. */
 final class IpfsPath {
     private IpfsPath() {}
 
     /**
-     * The CID of a path that leads to one without a look at the content.
+     * The CID of a path that needs no resolution by an IPFS node.
      *
-     * @throws ClusterException BAD_REQUEST if the path is none
+     * @throws ClusterException BAD_REQUEST if the path is invalid
      */
     static Optional<Cid> cid(String path) {
         String[] parts = parts(path);
@@ -35,7 +35,7 @@ final class IpfsPath {
         return Optional.of(parse(path, parts[1]));
     }
 
-    /** The path with its namespace, as an IPFS node wants it. */
+    /** The path with its namespace, as an IPFS node expects it. */
     static String withNamespace(String path) {
         return "/" + String.join("/", parts(path));
     }

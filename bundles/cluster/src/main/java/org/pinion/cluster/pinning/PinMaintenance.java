@@ -39,9 +39,7 @@ import org.pinion.spi.state.PinIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Unpins what has expired and retries what has failed, now and then, one thing at a time in a lane of its own.
- */
+/** Periodically unpins expired pins and retries failed ones, one task at a time in its own lane. */
 final class PinMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final Duration FALLBACK = Duration.ofMinutes(1);
@@ -74,7 +72,9 @@ final class PinMaintenance {
         syncTimer = new IntervalTimer(peer, lane, ClusterSettings::stateSyncInterval, FALLBACK);
     }
 
-    /** The peer is ready: recovers at once, looks for expired pins after the first interval. */
+    /**
+     * Called when the peer is ready: retries failed pins at once, and looks for expired pins after the first interval.
+     */
     void start() {
         lane.execute(() -> {
             started = true;
@@ -83,10 +83,10 @@ final class PinMaintenance {
         });
     }
 
-    /** Changed intervals count from now on, not when the old ones are over. */
+    /** Applies changed intervals at once, without waiting for the old ones to elapse. */
     void settingsChanged() {
         if (!asked.compareAndSet(false, true)) {
-            return; // the lane may be busy for long: one look is enough
+            return; // the lane may be busy for a long time, and one queued check is enough
         }
         lane.execute(() -> {
             asked.set(false);
@@ -102,7 +102,7 @@ final class PinMaintenance {
         });
     }
 
-    /** Recovers once more, besides the regular times. */
+    /** Retries failed pins now, in addition to the periodic retries. */
     void recoverSoon() {
         lane.execute(() -> {
             if (started) {
@@ -130,11 +130,11 @@ final class PinMaintenance {
             }
         } catch (RuntimeException e) {
             LOG.warn(
-                    "pins that failed are not tried again yet: {}",
+                    "cannot retry failed pins: {}",
                     ClusterException.of(e).getMessage());
         }
         if (count > 0) {
-            LOG.info("{} pins are tried again", count);
+            LOG.info("retrying {} pins", count);
         }
     }
 
@@ -153,7 +153,7 @@ final class PinMaintenance {
             Predicate<Cid> mine = sharing.mine(Set.of());
             Instant overdue = now.minus(syncTimer.interval().multipliedBy(OVERDUE_INTERVALS));
             for (Pin pin = expired.next(); pin != null && !stopped; pin = expired.next()) {
-                // shards and cluster DAGs go with their meta pin
+                // Shards and cluster DAGs are unpinned together with their meta pin.
                 boolean whole = pin.type() == PinType.DATA || pin.type() == PinType.META;
                 if (whole && (pin.isExpired(overdue) || mine.test(pin.cid())) && isStillExpired(pin.cid(), now)) {
                     unpin(pin);
@@ -161,7 +161,7 @@ final class PinMaintenance {
             }
         } catch (RuntimeException e) {
             LOG.warn(
-                    "expired pins are not looked for: {}",
+                    "cannot check for expired pins: {}",
                     ClusterException.of(e).getMessage());
         }
     }

@@ -26,22 +26,25 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterSettings;
 
 /**
- * What may be pinned and what becomes of its options. Pure. Refusals have the texts of the reference, and a code that
- * gives the status it answers with.
+ * Validates pins and fills in their options. Pure. A refusal has the reference's text, and an error code that maps to
+ * the reference's HTTP status.
  */
 public final class PinRules {
     static final String NOT_PINNED = "pin is not part of the pinset";
 
     private PinRules() {}
 
-    /** Refuses writes of a peer that only follows. */
+    /** Refuses writes on a peer in follower mode. */
     public static void checkWritable(ClusterSettings settings) {
         if (settings.followerMode()) {
             throw refused("this peer is configured to be in follower mode. Write operations are disabled");
         }
     }
 
-    /** The pin with default options and a time, checked; allocations of a pin for everywhere are taken off. */
+    /**
+     * Validates a pin and returns it with default options and a timestamp. A pin that is allocated everywhere loses its
+     * allocations.
+     */
     static Pin prepare(Pin pin, @Nullable Pin existing, ClusterSettings settings, Instant now) {
         PinOptions options = settings.withDefaults(pin.options());
         Pin prepared = pin.withOptions(options).withTimestamp(now);
@@ -94,7 +97,7 @@ public final class PinRules {
                 && (pin.options().mode() == PinMode.DIRECT || pin.maxDepth() == 0);
     }
 
-    /** What replaces {@code source}: the same pin for other content. */
+    /** The pin that {@code pin update} creates: a copy of {@code source} for other content. */
     static Pin update(Pin source, Cid cid, PinOptions wishes, Instant now) {
         if (source.type() != PinType.DATA) {
             throw refused("this pin type cannot be updated");
@@ -115,7 +118,7 @@ public final class PinRules {
         return new ClusterException(ErrorCode.NOT_FOUND, NOT_PINNED);
     }
 
-    /** The reference answers all of these with 500. */
+    /** The reference responds to all of these with status 500. */
     static ClusterException refused(String text) {
         return new ClusterException(ErrorCode.INTERNAL, text);
     }

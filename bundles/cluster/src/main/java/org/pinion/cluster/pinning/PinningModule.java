@@ -22,11 +22,11 @@ import org.pinion.spi.cluster.Pinset;
 /** Assembles this package: the {@link Pinset} service and the periodic maintenance of the pin set. */
 public final class PinningModule {
     private final PinsetService pinset;
-    private final PinMaintenance upkeep;
+    private final PinMaintenance maintenance;
 
     public PinningModule(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
         pinset = new PinsetService(peer, writer, placement);
-        upkeep = new PinMaintenance(peer, pinset);
+        maintenance = new PinMaintenance(peer, pinset);
     }
 
     public ShardedPins shards() {
@@ -38,20 +38,20 @@ public final class PinningModule {
     }
 
     public void peerReady() {
-        upkeep.start();
+        maintenance.start();
     }
 
     public void partsChanged() {
-        upkeep.settingsChanged();
+        maintenance.settingsChanged();
     }
 
     /** Retries failed pins now, in addition to the periodic retries. */
     public void recoverSoon() {
-        upkeep.recoverSoon();
+        maintenance.recoverSoon();
     }
 
     public void close() {
-        upkeep.close();
+        maintenance.close();
         pinset.shards().close();
     }
 }

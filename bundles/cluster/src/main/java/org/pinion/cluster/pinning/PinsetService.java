@@ -43,7 +43,7 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinState;
 
-/** The pin and unpin flows. */
+/** Implements {@link Pinset}: validates, allocates and writes pins, and removes them. */
 public final class PinsetService implements Pinset {
     private final Executors executors;
     private final Part<ClusterConfig> config;
@@ -130,7 +130,7 @@ public final class PinsetService implements Pinset {
         });
     }
 
-    /** The parts of sharded content. */
+    /** The operations on sharded content. */
     ShardedPins shards() {
         return shards;
     }
@@ -154,7 +154,7 @@ public final class PinsetService implements Pinset {
         return calls.call(() -> {
             ClusterSettings settings = config.get().settings();
             PinRules.checkWritable(settings);
-            // the CID is that of some block: its own pin, if there is one, is not what is being added
+            // The CID is that of an arbitrary block, so an existing pin of it is not the content that is being added.
             Pin prepared = PinRules.prepare(pin, null, settings, now());
             List<PeerId> peers = prepared.isEverywhere()
                     ? allocator.everywhere()

@@ -48,9 +48,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of sharded content. Content that begins alike has its first shards in common, so a shard goes only when every
- * cluster DAG could be read and no other one lists it. What could not be found out keeps its shards, which are looked at
- * again later. One removal at a time.
+ * Lists and unpins the parts of sharded content. Files with a common prefix share their first shards, so a shard is
+ * unpinned only if every other cluster DAG could be read and none lists it. Shards in doubt are retained and checked
+ * again later. One removal runs at a time.
  */
 public final class ShardedPins {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -59,7 +59,7 @@ public final class ShardedPins {
     private static final int READS_AT_ONCE = 8;
     private static final int MAX_CALLS = 1024;
     private static final int KEPT_AT_ONCE = 10_000;
-    /** Shards are pinned before the DAG that lists them: newer ones may belong to an add that is under way. */
+    /** Shards are pinned before the DAG that lists them, so younger shards may belong to an add that is in progress. */
     private static final Duration ADDING = Duration.ofMinutes(10);
 
     private static final byte[] KEPT = "cluster/kept/".getBytes(StandardCharsets.US_ASCII);
@@ -84,10 +84,11 @@ public final class ShardedPins {
     }
 
     /**
-     * Which shards nobody else has.
+     * The result of a search for unused shards.
      *
-     * @param free known to be free
-     * @param unread a cluster DAG that could not be read, so that nothing is known to be free; null = none
+     * @param free the shards that no other content uses
+     * @param unread a cluster DAG that could not be read, in which case no shard is known to be unused; null if all
+     *     were read
      */
     private record Usage(Set<Cid> free, @Nullable Cid unread) {}
 
@@ -120,7 +121,7 @@ public final class ShardedPins {
 
     /** Unpins sharded content; completes with its meta pin. */
     CompletionStage<Pin> unpin(Pin meta) {
-        return workers.call("too many calls at once", () -> unpinNow(meta));
+        return workers.call("too many concurrent calls", () -> unpinNow(meta));
     }
 
     private Pin unpinNow(Pin meta) {
@@ -141,15 +142,15 @@ public final class ShardedPins {
         if (!kept.isEmpty()) {
             remember(kept);
             LOG.warn(
-                    "{} of {} shards of {} stay pinned for now: {}; they are looked at again every state_sync_interval",
+                    "{} of {} shards of {} stay pinned for now: {}; they are checked again every state_sync_interval",
                     kept.size(),
                     shards.size(),
                     meta.cid(),
                     look.unread == null
-                            ? "other content that has them may be on its way"
-                            : "other content may have them, but cluster DAG " + look.unread + " cannot be read");
+                            ? "an add in progress may use them"
+                            : "other content may use them, but cluster DAG " + look.unread + " cannot be read");
         }
-        // the meta pin goes last, so that a failure can be tried again
+        // The meta pin is removed last, so that the unpin can be repeated after a failure.
         free.forEach(this::unpinAndWait);
         unpinAndWait(dag);
         unpinAndWait(meta);
@@ -160,7 +161,7 @@ public final class ShardedPins {
         BlockingWaits.awaitWrite(consensus.get().logUnpin(gone));
     }
 
-    /** Whether a shard was pinned again after the DAG that is known to list it, and not long ago. */
+    /** Whether a shard was pinned recently, and later than the DAG that is known to list it. */
     private boolean isBeingAdded(Pin shard, @Nullable Instant listed) {
         Instant pinned = shard.timestamp();
         return pinned != null
@@ -168,7 +169,10 @@ public final class ShardedPins {
                 && pinned.isAfter(executors.clock().instant().minus(ADDING));
     }
 
-    /** Reads the cluster DAGs of all other content, a few at a time, until one fails or nothing is left to find out. */
+    /**
+     * Reads the cluster DAGs of all other content, a few at a time, until a read fails or all shards are known to be in
+     * use.
+     */
     private Usage findUnused(List<Pin> shards, @Nullable Cid own) {
         Set<Cid> free = new HashSet<>();
         shards.forEach(shard -> free.add(shard.cid()));
@@ -198,7 +202,7 @@ public final class ShardedPins {
         return new Usage(free, null);
     }
 
-    /** A cluster DAG on its way from the IPFS node. */
+    /** A running read of a cluster DAG from the IPFS node. */
     private record DagRead(Cid dag, CompletionStage<byte[]> block) {
         @Nullable
         List<Cid> links() {
@@ -222,8 +226,8 @@ public final class ShardedPins {
         try {
             store.write(batch, Durability.SYNC);
         } catch (ClusterException full) {
-            // who unpins to make room is not stopped by that
-            LOG.warn("shards that stay cannot be noted and are never looked at again: {}", full.getMessage());
+            // An unpin that is meant to free disk space must not fail because the disk is full.
+            LOG.warn("cannot record the retained shards, so they will stay pinned: {}", full.getMessage());
         }
     }
 
@@ -234,14 +238,14 @@ public final class ShardedPins {
         return key;
     }
 
-    /** Looks again at the shards that stayed because not everything could be read. */
+    /** Checks the retained shards again in the background, and unpins those that are unused. */
     void releaseRetained() {
-        workers.call("too many calls at once", () -> {
+        workers.call("too many concurrent calls", () -> {
                     releaseRetainedNow();
                     return true;
                 })
                 .exceptionally(failure -> {
-                    LOG.debug("kept shards are looked at later", failure);
+                    LOG.debug("cannot check the retained shards, retrying later", failure);
                     return false;
                 });
     }
@@ -271,11 +275,11 @@ public final class ShardedPins {
                 if (look.free.contains(shard.cid())) {
                     unpinAndWait(shard);
                 }
-                // one that others have goes with them
+                // A shard that other content uses is unpinned together with that content.
                 done.delete(Space.META, key(shard.cid()));
             }
             if (!look.free.isEmpty()) {
-                LOG.info("{} shards that had stayed pinned are free", look.free.size());
+                LOG.info("unpinned {} retained shards that are no longer used", look.free.size());
             }
         }
         if (!done.isEmpty()) {

@@ -45,13 +45,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives pin trackers their pins: first the whole pin set, in steps as they work it off, and every change from the start on.
- * A tracker that is a {@link PinsetListener} itself hears of changes there, and reads the pin set when it wants to.
+ * Feeds pins to the pin trackers: the whole pin set, in batches with backpressure, and every change from the moment a
+ * tracker registers. A tracker that is a {@link PinsetListener} itself is not fed; it receives changes directly and
+ * reads the pin set on its own.
  */
 @Component(name = "org.pinion.cluster.feed", service = PinsetListener.class, immediate = true)
 public final class TrackerFeed implements PinsetListener {
     static final int STEP = 1024;
-    /** So many pins may wait in a tracker before it gets more of the pin set. */
+    /** A tracker gets no further batch while more pins than this are in its queue. */
     static final long MAX_BACKLOG = 4096;
 
     static final Duration PAUSE = Duration.ofSeconds(1);
@@ -64,7 +65,7 @@ public final class TrackerFeed implements PinsetListener {
     private final Part<PinState> state;
     private final Part<Datastore> store;
 
-    /** A tracker that is fed. What it gets of the pin set and of changes must not cross: its lock is held for each pin. */
+    /** A tracker that is fed. Its lock is held for each pin, so that a listed pin cannot overtake a change of it. */
     private static final class Subscriber {
         private final PinTracker tracker;
         private boolean failed;
@@ -80,20 +81,22 @@ public final class TrackerFeed implements PinsetListener {
                 if (!failed) {
                     failed = true;
                     LOG.error(
-                            "{} fails on pins, the first time with",
+                            "pin tracker {} failed on a pin; further failures are not logged",
                             tracker.getClass().getName(),
                             e);
                 }
             }
         }
 
-        /** Read again with the lock held: what was removed since the list began must not come back. */
+        /**
+         * Reads the pin again under the lock, so that a pin that was removed since the listing began does not reappear.
+         */
         synchronized void trackIfStored(PinState pins, Cid cid) {
             pins.get(cid).ifPresent(pin -> deliver(one -> one.track(pin)));
         }
     }
 
-    /** Nobody is fed yet. */
+    /** Starts without trackers. */
     @Activate
     public TrackerFeed(BundleContext context, @Reference Executors executors) {
         lane = executors.lane("cluster.feed", MAX_TASKS);
@@ -109,7 +112,7 @@ public final class TrackerFeed implements PinsetListener {
         lane.close();
     }
 
-    /** Another pin set took the place of the one that they know. */
+    /** Feeds all trackers again after the pin set was replaced. */
     private void feedAll() {
         PinState pins = state.now();
         if (pins != null) {
@@ -122,11 +125,11 @@ public final class TrackerFeed implements PinsetListener {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE,
             unbind = "removeTracker")
-    void addTracker(PinTracker came, Map<String, Object> properties) {
+    void addTracker(PinTracker added, Map<String, Object> properties) {
         if (List.of((String[]) properties.get(Constants.OBJECTCLASS)).contains(PinsetListener.class.getName())) {
             return;
         }
-        Subscriber fed = new Subscriber(came);
+        Subscriber fed = new Subscriber(added);
         PinState pins = state.now();
         trackers.add(fed);
         if (pins != null) {
@@ -134,8 +137,8 @@ public final class TrackerFeed implements PinsetListener {
         }
     }
 
-    void removeTracker(PinTracker gone) {
-        trackers.removeIf(fed -> fed.tracker == gone);
+    void removeTracker(PinTracker removed) {
+        trackers.removeIf(fed -> fed.tracker == removed);
     }
 
     @Override
@@ -183,7 +186,7 @@ public final class TrackerFeed implements PinsetListener {
             }
         } catch (RuntimeException e) {
             LOG.warn(
-                    "{} gets the rest of the pin set in {} s: {}",
+                    "cannot feed the pin set to {}, retrying in {} s: {}",
                     fed.tracker.getClass().getName(),
                     PAUSE.toSeconds(),
                     ClusterException.of(e).getMessage());

@@ -28,22 +28,20 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.allocator.AllocationRequest;
 
-/**
- * Which peers get a pin. Pure.
- */
+/** The rules that decide which peers get a pin. Pure. */
 final class AllocationRules {
     private AllocationRules() {}
 
     /**
-     * What is asked for.
+     * The input of an allocation.
      *
      * @param cid the content
-     * @param min fewest copies, or -1
-     * @param max most copies, or -1
-     * @param current peers that hold it, in the order of the stored pin
-     * @param preferred peers that the user asked for
-     * @param full peers that have no room: taken only when the others are too few, or when the user asked for them
-     * @param metrics peers that may hold it, each with exactly one metric for every name the allocator needs
+     * @param min the minimum replication factor, or -1
+     * @param max the maximum replication factor, or -1
+     * @param current the peers that hold the pin, in the order of the stored pin
+     * @param preferred the peers that the user asked for
+     * @param full peers without free space; chosen only if the others are too few or the user asked for them
+     * @param metrics the candidates, each with exactly one metric for every name that the allocator needs
      */
     record Request(
             Cid cid,
@@ -55,9 +53,9 @@ final class AllocationRules {
             Map<PeerId, Map<String, Metric>> metrics) {}
 
     /**
-     * The peers with one metric for every name.
+     * Returns the allowed peers that have a metric for every name, with those metrics.
      *
-     * @param names what the allocator needs
+     * @param names the metrics that the allocator needs
      * @param latest the latest usable metrics by name
      * @param allowed which peers may hold the pin
      */
@@ -78,7 +76,7 @@ final class AllocationRules {
     }
 
     /**
-     * The allocations; empty = everywhere.
+     * Returns the allocations of a pin; an empty list means everywhere.
      *
      * @param rank orders the peers of a request, best first
      * @throws ClusterException NOT_ENOUGH_PEERS with the reference's text

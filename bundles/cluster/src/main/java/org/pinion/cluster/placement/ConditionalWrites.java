@@ -57,7 +57,7 @@ final class ConditionalWrites implements PinsetListener {
         synchronized void observe(Change change) {
             applied |= !change.removed && change.pin.equals(pin);
             if (!applied) {
-                // A pin can be read before listeners hear of it.
+                // A pin can be read from the state before the listeners are notified of it.
                 overwritten = !change.removed && change.pin.equals(expected) ? null : change;
             }
         }
@@ -78,7 +78,7 @@ final class ConditionalWrites implements PinsetListener {
     /**
      * Writes {@code next} if the stored pin is still {@code expected}. Reads the datastore.
      *
-     * @return whether the write stands
+     * @return whether the write took effect and was not undone
      */
     CompletionStage<Boolean> replace(Pin expected, Pin next, Function<Pin, CompletionStage<?>> writer) {
         Cid cid = expected.cid();
@@ -106,14 +106,14 @@ final class ConditionalWrites implements PinsetListener {
         if (overwritten == null) {
             return CompletableFuture.completedFuture(true);
         }
-        return workers.<CompletionStage<Void>>call("too many calls at once", () -> restore(write.pin, overwritten))
+        return workers.<CompletionStage<Void>>call("too many concurrent calls", () -> restore(write.pin, overwritten))
                 .thenCompose(restored -> restored)
                 .thenApply(restored -> false);
     }
 
     private CompletionStage<Void> restore(Pin written, Change change) {
         if (!isStored(written)) {
-            return CompletableFuture.completedFuture(null); // a later change stands
+            return CompletableFuture.completedFuture(null); // a later change wins
         }
         LOG.info("{} was changed while it was being moved; that change is applied again", written.cid());
         return change.removed

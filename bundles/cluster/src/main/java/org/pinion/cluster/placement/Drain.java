@@ -25,8 +25,8 @@ import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Moves the pins of a live peer to others, in passes, until none depends on it. It goes on while other peers are fetching,
- * which their pin timeout bounds, and fails when nothing moves any more. Blocks; for one thread.
+ * Moves the pins of a live peer to others, in passes, until none depends on it. It continues while other peers are
+ * fetching, which their pin timeout bounds, and fails when it stops making progress. Blocks; not thread-safe.
  */
 public final class Drain implements AutoCloseable {
     /** Long enough for a write to reach its targets, and for a full target to pass its pin on. */
@@ -55,7 +55,7 @@ public final class Drain implements AutoCloseable {
     private boolean drained;
 
     /**
-     * Nothing has moved yet.
+     * Prepares a drain without moving anything.
      *
      * @param retained lists the copies that the peer keeps without being allocated
      * @param catchUp returns when the local pin set has all acknowledged writes
@@ -77,7 +77,7 @@ public final class Drain implements AutoCloseable {
     }
 
     /**
-     * Does a little of the work.
+     * Processes one batch of pins.
      *
      * @return how long to pause before the next call
      * @throws ClusterException NOT_ENOUGH_PEERS if the peer cannot be drained

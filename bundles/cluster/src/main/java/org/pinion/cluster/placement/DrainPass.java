@@ -34,12 +34,12 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinState;
 
 /**
- * One pass over the pin set on behalf of a peer that is being removed. It works in batches, so that its caller can report
- * progress and stop. Blocks; for one thread.
+ * One pass over the pin set on behalf of a peer that is being removed. It works in batches, so that its caller can
+ * report progress and stop. Blocks; not thread-safe.
  */
 public final class DrainPass implements AutoCloseable {
     private static final int BATCH = 32;
-    /** Members asked for their copy of a pin that is allocated everywhere. */
+    /** The most members that are asked for their copy of a pin that is allocated everywhere. */
     private static final int MAX_ASKED = 8;
 
     /** What a pass does with each pin that depends on the peer. */
@@ -64,7 +64,7 @@ public final class DrainPass implements AutoCloseable {
         }
     }
 
-    /** Where a pin stands after the pass. */
+    /** The state of a pin after the pass. */
     public enum Outcome {
         /** It does not need the peer. */
         SAFE,
@@ -80,11 +80,11 @@ public final class DrainPass implements AutoCloseable {
      * What the passes of one removal share.
      *
      * @param leaving the peer that is being removed
-     * @param others the other members, the best to ask first
+     * @param others the other members, in the order in which they are asked
      * @param state the pin set
      * @param allocator chooses the new holders
      * @param mover moves the pins to them
-     * @param now the time
+     * @param now the clock
      */
     public record Context(
             PeerId leaving,
@@ -152,7 +152,7 @@ public final class DrainPass implements AutoCloseable {
                 return false;
             }
             if (concerns(listed)) {
-                // The cursor is as old as the pass.
+                // The cursor shows the pin as it was when the pass began, so it is read again.
                 current(listed.cid())
                         .filter(this::concerns)
                         .ifPresent(pin -> batch.put(pin, pin.isEverywhere() ? everywhere(pin) : allocated(pin)));

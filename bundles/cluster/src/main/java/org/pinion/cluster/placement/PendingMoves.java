@@ -109,7 +109,7 @@ final class PendingMoves {
         store.get().write(batch, Datastore.Durability.LATER);
     }
 
-    /** Looks at the recorded moves soon. */
+    /** Resets the backoff and schedules a sweep over the recorded moves. */
     void resume() {
         if (woken.compareAndSet(false, true)) {
             lane.executeAlways(() -> {
@@ -126,7 +126,7 @@ final class PendingMoves {
         }
     }
 
-    /** Resting as long as the last sweep took keeps many stuck moves from occupying the peers. */
+    /** Pauses at least as long as the last sweep took, so that many stuck moves cannot keep the peers busy. */
     private void planSweep() {
         if (timer != null || sweeping || !unfinished) {
             return;
@@ -174,7 +174,7 @@ final class PendingMoves {
             }
         } catch (ClusterException e) {
             unfinished = true;
-            LOG.warn("the moves of pins cannot be read, and are retried later: {}", e.getMessage());
+            LOG.warn("cannot read the pending pin moves, retrying later: {}", e.getMessage());
         }
         return batch;
     }
@@ -200,7 +200,7 @@ final class PendingMoves {
             rows.write(new WriteBatch(Purpose.MAKING_ROOM).delete(Space.META, row.key()), Datastore.Durability.LATER);
             return true;
         } catch (ClusterException e) {
-            LOG.debug("a finished move is forgotten later: {}", e.getMessage());
+            LOG.debug("cannot delete a finished move, retrying later: {}", e.getMessage());
             return false;
         }
     }

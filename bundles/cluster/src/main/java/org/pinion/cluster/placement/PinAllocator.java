@@ -76,7 +76,7 @@ public final class PinAllocator {
                 .toList();
     }
 
-    /** Peers for a pin: first those that {@code existing} has. */
+    /** Allocates a pin. The holders of {@code existing} are kept where possible. */
     public Allocated allocate(Pin pin, @Nullable Pin existing, Set<PeerId> avoid, ClusterSettings settings) {
         AllocationRules.Request request =
                 request(pin, existing == null ? List.of() : existing.allocations(), avoid, settings);
@@ -124,20 +124,23 @@ public final class PinAllocator {
                 peer -> !avoid.contains(peer) && !draining.contains(peer) && eligible.test(peer) && !dead.test(peer));
     }
 
-    /** Too few peers with metrics, just after something that metrics depend on was replaced: soon there are more. */
+    /**
+     * Makes a shortage of peers retryable if a component that metrics depend on was just replaced, since more metrics
+     * will arrive.
+     */
     private ClusterException retryableAfterSwap(ClusterException failure, ClusterSettings settings) {
-        Duration lately = settings.monitorPingInterval().multipliedBy(2);
-        String replaced = swaps.swappedWithin(lately.compareTo(MIN_SWAP_GRACE) > 0 ? lately : MIN_SWAP_GRACE);
+        Duration window = settings.monitorPingInterval().multipliedBy(2);
+        String replaced = swaps.swappedWithin(window.compareTo(MIN_SWAP_GRACE) > 0 ? window : MIN_SWAP_GRACE);
         if (failure.code() != ErrorCode.NOT_ENOUGH_PEERS || replaced.isEmpty()) {
             return failure;
         }
         return new ClusterException(
                 ErrorCode.UNAVAILABLE,
-                replaced + " was replaced a moment ago, metrics are not complete yet: " + failure.getMessage(),
+                replaced + " was just replaced, and metrics are still incomplete: " + failure.getMessage(),
                 failure);
     }
 
-    /** Whether a failure is over when metrics have come in. */
+    /** Whether a failure will go away once the metrics have arrived. */
     public static boolean isWaitingForMetrics(ClusterException failure) {
         return failure.code() == ErrorCode.UNAVAILABLE
                 && failure.getCause() instanceof ClusterException cause

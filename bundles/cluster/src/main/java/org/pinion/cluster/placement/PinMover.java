@@ -40,7 +40,7 @@ import org.pinion.spi.state.PinState;
  * copies, the change takes two writes: the first adds the targets, the second drops the sources. Any thread but event loops.
  */
 public final class PinMover {
-    /** Members asked for their copy of a pin that is allocated everywhere. */
+    /** The most members that are asked for their copy of a pin that is allocated everywhere. */
     private static final int MAX_SURVEYED = 32;
 
     private final Workers workers;
@@ -148,7 +148,7 @@ public final class PinMover {
                             stored, stored.withAllocations(plan.allocations()), writer::logPin)
                     .toCompletableFuture();
             return then(write.exceptionally(failure -> false), stands -> {
-                // A write that timed out may be applied yet, and one that was overtaken has restored another peer's
+                // A write that timed out may still be applied, and one that conflicted has restored another peer's
                 // step.
                 if (!stands || !plan.sources().isEmpty()) {
                     pending.add(stored.cid(), plan.sources());
@@ -175,7 +175,7 @@ public final class PinMover {
             return stage.thenCompose(next);
         }
         return stage.thenCompose(value ->
-                        workers.<CompletionStage<T>>call("too many pins move at once", () -> next.apply(value)))
+                        workers.<CompletionStage<T>>call("too many concurrent pin moves", () -> next.apply(value)))
                 .thenCompose(later -> later);
     }
 

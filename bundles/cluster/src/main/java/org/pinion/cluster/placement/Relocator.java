@@ -53,13 +53,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a pin that does not fit on this peer's disk to the next best peer. The other holders stay as they are. A pin goes
- * away from here {@link #MAX_MOVES} times a day at most, so that peers that are all nearly full do not pass it around.
- * Fields belong to the lane.
+ * Reallocates a pin that does not fit on this peer's disk to the next best peer; the other holders stay. This peer
+ * gives a pin away at most {@link #MAX_MOVES} times a day, so that peers that are all nearly full do not pass it
+ * around. Fields belong to the lane.
  */
 final class Relocator implements StatusListener {
     static final int MAX_MOVES = 2;
-    /** Holders that are full at once take turns, so that each sees what the one before it did. */
+    /** Holders that are full at the same time take turns, so that each sees the change of the one before it. */
     static final Duration TURN = Duration.ofSeconds(5);
 
     static final Duration MOVE_WINDOW = Duration.ofDays(1);
@@ -85,7 +85,7 @@ final class Relocator implements StatusListener {
     private final Set<Cid> waiting = new HashSet<>();
     private final Map<Cid, Moves> moved = new LinkedHashMap<>();
 
-    /** How often a pin went away from here, and when that was first. */
+    /** How often this peer has given a pin away, and when it first did. */
     private record Moves(int count, long sinceNanos) {}
 
     Relocator(LocalPeer peer, PinAllocator placement, ConditionalWrites writes) {
@@ -109,7 +109,7 @@ final class Relocator implements StatusListener {
             try {
                 lane.execute(() -> plan(cid));
             } catch (RejectedExecutionException full) {
-                LOG.debug("{} is looked at after its next attempt: {}", cid, full.getMessage());
+                LOG.debug("relocation of {} is postponed until its next attempt: {}", cid, full.getMessage());
             }
         }
     }
@@ -123,7 +123,7 @@ final class Relocator implements StatusListener {
                     move(cid);
                 } catch (RuntimeException e) {
                     LOG.warn(
-                            "{} does not fit here and stays for now: {}",
+                            "{} does not fit on this peer and cannot be reallocated yet: {}",
                             cid,
                             ClusterException.of(e).getMessage());
                 }
@@ -131,7 +131,10 @@ final class Relocator implements StatusListener {
         }
     }
 
-    /** The pin if it is this peer's by chance, not because it is everywhere or somebody wants it here. */
+    /**
+     * Returns the pin if the allocator chose this peer for it; null if it is allocated everywhere or the user chose
+     * this peer.
+     */
     private @Nullable Pin movablePin(Cid cid) {
         Pin pin = state.get().get(cid).orElse(null);
         ClusterConfig config = this.config.now();
@@ -162,7 +165,7 @@ final class Relocator implements StatusListener {
         }
         PeerId next = nextBest(pin);
         if (next == null) {
-            LOG.debug("{} does not fit here, and no other peer has room", cid);
+            LOG.debug("{} does not fit on this peer, and no other peer has free space", cid);
             return;
         }
         List<PeerId> holders = new ArrayList<>(pin.allocations());
@@ -175,10 +178,10 @@ final class Relocator implements StatusListener {
             return;
         }
         moved.merge(cid, new Moves(1, executors.nanoTime()), (old, one) -> new Moves(old.count + 1, old.sinceNanos));
-        LOG.info("{} does not fit here and goes to {}", cid, next);
+        LOG.info("{} does not fit on this peer and was reallocated to {}", cid, next);
     }
 
-    /** A copy that is there stays, whatever was said of it. */
+    /** A copy that the IPFS node holds stays here, whatever error the tracker reported. */
     private boolean isHeld(Pin pin) {
         IpfsConnector ipfs = this.ipfs.get();
         IpfsPinStatus status = BlockingWaits.await(ipfs.pinStatus(pin), CALL_TIMEOUT);
@@ -199,7 +202,10 @@ final class Relocator implements StatusListener {
         return ranked.isEmpty() ? null : ranked.get(0);
     }
 
-    /** A full disk may not take the change of the pin set either: then others write it, first the one that gets the pin. */
+    /**
+     * A full disk may refuse the write to the pin set too. Other peers are then asked to write it, the new holder
+     * first.
+     */
     private void write(Pin pin, PeerId next) {
         try {
             BlockingWaits.awaitWrite(consensus.get().logPin(pin));

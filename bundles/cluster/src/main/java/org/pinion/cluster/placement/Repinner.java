@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the latest alerts, and allocates the pins of a peer that stopped pinging to others. Each peer of the cluster
- * does this for the pins that it is closest to.
+ * Reallocates the pins of a peer whose pings have stopped. Each peer of the cluster does this for the pins that it is
+ * closest to.
  */
 final class Repinner implements AlertListener {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -103,7 +103,7 @@ final class Repinner implements AlertListener {
             lane.execute(() -> repinFrom(peer));
         } catch (RejectedExecutionException full) {
             dequeue(peer);
-            LOG.error("pins of {} are not allocated anew, too many peers are gone: {}", peer, full.getMessage());
+            LOG.error("cannot reallocate the pins of {}, too many peers failed at once: {}", peer, full.getMessage());
         }
     }
 
@@ -114,11 +114,11 @@ final class Repinner implements AlertListener {
         }
         monitor.get().latest("ping").forEach(ping -> failed.remove(ping.peer()));
         if (!failed.contains(peer)) {
-            return; // it came back while others were dealt with
+            return; // it returned while other failures were being handled
         }
-        LOG.info("{} stopped pinging: its pins are allocated anew", peer);
+        LOG.info("{} stopped pinging; reallocating its pins", peer);
         // Part of the work for earlier failures may have been left to this peer.
-        LOG.info("{} pins of {} were allocated anew", move(sharing.mineToRepin(failed)), failed);
+        LOG.info("reallocated {} pins of {}", move(sharing.mineToRepin(failed)), failed);
     }
 
     private void dequeue(PeerId peer) {

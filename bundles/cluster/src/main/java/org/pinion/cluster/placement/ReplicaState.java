@@ -20,21 +20,21 @@ import org.pinion.spi.PinInfo;
 
 /** What a peer reports about its copy of a pin. */
 enum ReplicaState {
-    /** It reports {@code pinned}. */
+    /** The peer reports {@code pinned}. */
     COMPLETE,
-    /** It is queued or being pinned for the first time, and may have all blocks already. */
+    /** The pin is queued or in its first attempt; the peer may have all blocks already. */
     FETCHING,
-    /** It is queued or being pinned again after a failure. */
+    /** The pin is queued or being retried after a failure. */
     RETRYING,
     /** The pin failed or keeps failing, or the copy is lost or damaged. */
     FAILED,
     /** The peer is unreachable, or its pin set is behind: it may or may not have a copy. */
     UNKNOWN;
 
-    /** Trackers retry for ever; a drain must not wait for that. */
+    /** Trackers retry forever, but a drain must not wait forever. */
     private static final int MAX_ATTEMPTS = 3;
 
-    /** The state that a peer's status of a pin stands for. */
+    /** Derives the state from the status that a peer reports for a pin. */
     static ReplicaState of(Pin pin, @Nullable PinInfo info) {
         if (info == null || isOlder(info.created(), pin.timestamp())) {
             return UNKNOWN;
@@ -54,7 +54,7 @@ enum ReplicaState {
         return attempt > 1 ? RETRYING : FETCHING;
     }
 
-    /** An older version of the pin may have been direct where this one is recursive. The wire has whole seconds. */
+    /** An older version of the pin may have been direct where this one is recursive. RPC carries whole seconds only. */
     private static boolean isOlder(@Nullable Instant reported, @Nullable Instant expected) {
         return reported != null
                 && expected != null

@@ -29,12 +29,12 @@ import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.part.Part;
 
 /**
- * Divides work that one peer should do for each CID, such as unpinning an expired pin, among the peers that really do it:
- * the live, trusted members of this cluster that announce that they are no followers. The peer closest to the CID is
- * responsible.
+ * Divides work that one peer should do for each CID, such as unpinning an expired pin, among the peers that really do
+ * it: the live, trusted members of this cluster that announce that they are not followers. The peer closest to the CID
+ * is responsible.
  *
  * <p>Peers of the reference and of earlier releases do not announce whether they are followers, so no work is left to
- * them. Those that are no followers do their share as well, so the work must be safe to do twice. Any thread.
+ * them. Those that are not followers do their share as well, so the work must be safe to do twice. Any thread.
  */
 public final class WorkSharing {
     private final PeerId self;
@@ -50,7 +50,7 @@ public final class WorkSharing {
     }
 
     /**
-     * The CIDs for which this peer is responsible, by the members as they are now; none if it is a follower. May wait for a
+     * The CIDs for which this peer is responsible, given the current members; none if it is a follower. May wait for a
      * component that is being replaced.
      *
      * @param excluded other peers to which no work is left

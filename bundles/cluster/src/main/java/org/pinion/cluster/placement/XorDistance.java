@@ -19,9 +19,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.PeerId;
 
-/**
- * How far a peer is from a CID: the one that is closest does what only one peer should do. Pure.
- */
+/** The XOR distance between a peer and a CID. The closest peer does the work that only one peer should do. Pure. */
 final class XorDistance {
     private static final long BLAKE2B_256 = 0xb220;
 
@@ -37,7 +35,7 @@ final class XorDistance {
         return distance;
     }
 
-    /** Whether none of the others is closer; equally close counts. */
+    /** Whether no other peer is closer than {@code self}; a tie counts as closest. */
     static boolean isClosest(Cid cid, PeerId self, Collection<PeerId> others) {
         byte[] own = between(self, cid);
         return others.stream().noneMatch(other -> Arrays.compareUnsigned(between(other, cid), own) < 0);

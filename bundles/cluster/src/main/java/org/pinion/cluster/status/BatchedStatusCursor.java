@@ -22,7 +22,10 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.StatusRows;
 
-/** The rows of a peer of ours, which come many at a time, or one by one from one that does not know that method yet. */
+/**
+ * The statuses of a Pinion peer, which arrive in batches. Falls back to single rows if the peer's release lacks the
+ * batch method.
+ */
 final class BatchedStatusCursor implements Cursor<PinInfo> {
     private final Cursor<StatusRows> groups;
     private final Supplier<Cursor<PinInfo>> oneByOne;
@@ -31,9 +34,9 @@ final class BatchedStatusCursor implements Cursor<PinInfo> {
     private @Nullable Cursor<PinInfo> single;
 
     /**
-     * Takes over the groups.
+     * Takes ownership of {@code groups}.
      *
-     * @param oneByOne opens the rows in the other way
+     * @param oneByOne opens the stream of single rows
      */
     BatchedStatusCursor(Cursor<StatusRows> groups, Supplier<Cursor<PinInfo>> oneByOne) {
         this.groups = groups;

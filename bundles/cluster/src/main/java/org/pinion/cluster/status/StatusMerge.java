@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rows of many peers, each sorted by CID, as one stream of global ones. Keeps one row per peer. A peer that fails
- * becomes an error in every CID that others have from then on; one that refuses us is left out.
+ * Merges the status streams of many peers, each sorted by CID, into one stream of global statuses. Holds one row per
+ * peer in memory. A peer that fails is shown with an error in all later rows; a peer that does not trust this one is
+ * omitted.
  */
 final class StatusMerge implements Cursor<GlobalPinInfo> {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -62,7 +63,7 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
         }
     }
 
-    /** Takes over the streams, which may still be opening. */
+    /** Takes ownership of the streams, which may still be opening. */
     StatusMerge(Map<PeerId, CompletableFuture<Cursor<PinInfo>>> streams, PeerDirectory known, InstantSource clock) {
         sources = streams.entrySet().stream()
                 .map(entry -> new Source(entry.getKey(), entry.getValue()))
@@ -114,7 +115,7 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
                 Cid last = source.last;
                 if (row != null && last != null && row.cid().compareTo(last) <= 0) {
                     throw new ClusterException(
-                            ErrorCode.INTERNAL, source.peer + " gives its rows out of order: " + row.cid());
+                            ErrorCode.INTERNAL, source.peer + " sent its statuses out of order: " + row.cid());
                 }
                 source.head = row;
                 source.ended = row == null;
@@ -128,10 +129,10 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
 
     private void fail(PeerId peer, ClusterException failure) {
         if (RpcFailures.isUnauthorized(failure)) {
-            LOG.debug("{} does not let us ask it: {}", peer, failure.getMessage());
+            LOG.debug("{} does not authorize status requests of this peer: {}", peer, failure.getMessage());
             return;
         }
-        LOG.warn("status of {} is not known: {}", peer, failure.getMessage());
+        LOG.warn("cannot get the statuses of {}: {}", peer, failure.getMessage());
         failed.put(peer, String.valueOf(failure.getMessage()));
     }
 

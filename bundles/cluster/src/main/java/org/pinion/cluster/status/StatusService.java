@@ -59,7 +59,7 @@ import org.pinion.spi.rpc.RpcMethod;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.spi.state.PinState;
 
-/** Status and recovery, from this peer's tracker and those of the others. */
+/** Implements {@link PinStatuses}: status and recovery, from this peer's tracker and those of the other peers. */
 public final class StatusService implements PinStatuses {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
     private final PeerId self;
@@ -151,7 +151,7 @@ public final class StatusService implements PinStatuses {
         for (PeerId peer : members()) {
             Supplier<Cursor<PinInfo>> opener =
                     peer.equals(self) ? () -> local.apply(this.tracker.get()) : () -> sorted(peer, remote);
-            streams.put(peer, workers.call("too many calls at once", opener));
+            streams.put(peer, workers.call("too many concurrent calls", opener));
         }
         return new StatusMerge(streams, directory, executors.clock());
     }
@@ -188,7 +188,7 @@ public final class StatusService implements PinStatuses {
             if (config.get().settings().followerMode()) {
                 asked.retainAll(List.of(self));
             }
-            // the others first: this peer may answer in the caller's thread
+            // The other peers are asked first, because this peer may respond in the caller's thread.
             List<PeerId> inTurn = new ArrayList<>(asked);
             if (inTurn.remove(self)) {
                 inTurn.add(self);

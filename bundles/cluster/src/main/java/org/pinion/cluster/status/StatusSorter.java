@@ -25,17 +25,17 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.flow.Cursor;
 
-/** Makes the streams of other peers sorted. */
+/** Sorts a stream of statuses by CID with bounded memory (external merge sort). */
 final class StatusSorter {
-    /** Rows of a peer of another make that are in memory at once. */
+    /** The most rows of one peer that are held in memory. */
     static final int MAX_IN_MEMORY = 20_000;
 
     private StatusSorter() {}
 
     /**
-     * Sorts all rows: a part at a time, and the parts in temporary files when there are several.
+     * Sorts all rows in runs, which are spilled to temporary files if there is more than one.
      *
-     * @param part rows that are in memory at once
+     * @param part the number of rows in a run
      */
     static Cursor<PinInfo> sorted(PeerId peer, Cursor<PinInfo> rows, int part) {
         List<Cursor<PinInfo>> parts = new ArrayList<>();
@@ -68,7 +68,7 @@ final class StatusSorter {
         return rows;
     }
 
-    /** Sorted rows of several sources as one. */
+    /** Merges sorted runs. */
     private static final class Merged implements Cursor<PinInfo> {
         private final List<Cursor<PinInfo>> sources;
         private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.row.cid()));

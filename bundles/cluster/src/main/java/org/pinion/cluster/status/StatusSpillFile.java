@@ -38,13 +38,13 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Statuses in a temporary file, read once in the order in which they were written; the file goes with its process at the
- * latest. The form is nobody else's. For one thread.
+ * Statuses in a temporary file, read once in the order in which they were written. The file is deleted on close, or
+ * when the process ends, and its format is private to this class. Not thread-safe.
  */
 final class StatusSpillFile implements Cursor<PinInfo> {
     private final DataInputStream in;
 
-    /** Writes rows. */
+    /** Writes the rows to a new file and opens it for reading. */
     StatusSpillFile(List<PinInfo> rows) throws IOException {
         Path file = Files.createTempFile("pinion-status", ".rows");
         try {

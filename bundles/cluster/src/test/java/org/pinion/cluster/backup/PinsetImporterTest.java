@@ -132,7 +132,7 @@ class PinsetImporterTest {
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE))
                 .hasMessageContaining("no leader")
-                .hasMessageContaining("the same import again goes on");
+                .hasMessageContaining("run the same import again");
         assertThat(fakes.state.pins).containsOnlyKeys(cid(2));
     }
 
@@ -161,7 +161,7 @@ class PinsetImporterTest {
     @Test
     void anEmptyTextAndAFollowerChangeNothing() {
         fakes.state.pins.put(cid(1), pin(1, -1, -1));
-        assertThatThrownBy(() -> run(REPLACE)).hasMessageContaining("there is no pin in it");
+        assertThatThrownBy(() -> run(REPLACE)).hasMessageContaining("the input contains no pins");
         saved.add(pin(2, -1, -1));
         fakes.settings(Fakes.settings(true, true));
         assertThatThrownBy(() -> run(REPLACE)).hasMessageContaining("follower mode");

@@ -156,13 +156,13 @@ class ClusterHealthTest {
 
     @Test
     void anOfflinePeerPromisesRepinningOnlyWhileThatIsOn() {
-        assertThat(watch.unreachable().text())
+        assertThat(watch.unreachable().text(Instant.EPOCH))
                 .contains("Repinning is off", "stay allocated")
                 .doesNotContain("other peers");
         fakes.settings(Fakes.settings(false, false));
-        assertThat(watch.unreachable().text()).contains("allocated to other peers");
+        assertThat(watch.unreachable().text(Instant.EPOCH)).contains("allocated to other peers");
         fakes.settings(Fakes.settings(true, false));
-        assertThat(watch.unreachable().text()).doesNotContain("other peers");
+        assertThat(watch.unreachable().text(Instant.EPOCH)).doesNotContain("other peers");
     }
 
     @Test
@@ -172,7 +172,7 @@ class ClusterHealthTest {
         fakes.executors.advance(IpfsNodeCheck.GRACE_PERIOD);
         assertThat(away.problems()).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo("ipfs-away");
-            assertThat(problem.text()).contains("no IPFS connector is there");
+            assertThat(problem.text()).contains("no IPFS connector is available");
         });
     }
 }

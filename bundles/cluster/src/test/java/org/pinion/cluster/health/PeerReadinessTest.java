@@ -46,7 +46,7 @@ class PeerReadinessTest {
         fakes.services.put(IpfsConnector.class, ipfs);
         fakes.consensus.ready.complete(null);
         readiness.partsChanged();
-        assertThat(health.missing()).containsExactly("the IPFS node has not answered yet");
+        assertThat(health.missing()).containsExactly("the IPFS node has not responded yet");
         assertThat(told).isEmpty();
 
         ipfs.down = false;

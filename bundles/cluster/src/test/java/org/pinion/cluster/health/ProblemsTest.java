@@ -151,7 +151,7 @@ class ProblemsTest {
         assertThat(clocks.problems()).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo("clocks-apart");
             assertThat(problem.text())
-                    .isEqualTo("the clock of " + peer(2) + " is 1h0m0s ahead of that of this peer; set it right");
+                    .isEqualTo("the clock of " + peer(2) + " is 1h0m0s ahead of that of this peer; synchronize the clocks with NTP");
         });
         assertThat(new PeerDirectory(fakes.peer).problems(peer(2)))
                 .singleElement()
@@ -164,7 +164,7 @@ class ProblemsTest {
             apart.put(peer(i), Duration.ofHours(-1));
         }
         assertThat(clocks.problems().get(0).text())
-                .isEqualTo("the clock of this peer is 1h0m0s ahead of most others'; set it right");
+                .isEqualTo("the clock of this peer is 1h0m0s ahead of most others'; synchronize it with NTP");
         assertThat(clocks.cautiousNow())
                 .isEqualTo(fakes.executors.clock().instant().minusSeconds(3600));
         apart.clear();

@@ -49,13 +49,13 @@ class InformerSchedulerTest {
         fakes.informers.add(new Stranger());
         measuring.start();
         fakes.executors.advance(Duration.ofHours(1));
-        assertThat(lines()).singleElement().asString().contains("informer weather (", "it returns null");
+        assertThat(lines()).singleElement().asString().contains("informer weather (", "it returned null");
 
         answer = () -> {
             throw new IllegalStateException("no window");
         };
         fakes.executors.advance(Duration.ofHours(1));
-        assertThat(lines()).hasSize(2).last().asString().contains("fails in another way after", "no window");
+        assertThat(lines()).hasSize(2).last().asString().contains("failed for a different reason after", "no window");
 
         answer = () -> CompletableFuture.completedFuture(null);
         fakes.executors.advance(Duration.ofHours(1));
@@ -69,7 +69,7 @@ class InformerSchedulerTest {
         assertThat(fakes.monitor.latest("sun")).hasSize(1);
         answer = () -> null;
         fakes.executors.advance(Duration.ofMinutes(1));
-        assertThat(lines()).last().asString().contains("fails: it returns null");
+        assertThat(lines()).last().asString().contains("failed: it returned null");
     }
 
     @Test
@@ -86,7 +86,7 @@ class InformerSchedulerTest {
         fakes.executors.advance(Duration.ofHours(1));
         measuring.measureSoon();
         assertThat(asked[0]).isEqualTo(1);
-        assertThat(lines()).singleElement().asString().contains("weather", "no answer within 30 s");
+        assertThat(lines()).singleElement().asString().contains("weather", "no response within 30 s");
         never.complete(List.of());
         assertThat(asked[0]).isEqualTo(2);
     }

@@ -153,7 +153,7 @@ class MembershipModuleTest {
         fakes.consensus.peers.add(peer(2));
         host.addAddresses(peer(2), List.of(Multiaddr.parse("/ip4/10.0.0.2/tcp/1")), Duration.ofHours(1));
         PeerInfo id = Fakes.now(peers.id());
-        assertThat(id.ipfs().error()).isEqualTo("no IPFS connector is there");
+        assertThat(id.ipfs().error()).isEqualTo("no IPFS connector is available");
 
         fakes.services.put(IpfsConnector.class, ipfs);
         id = Fakes.now(peers.id());

@@ -70,7 +70,7 @@ class PinsetServiceTest {
         fakes.services.remove(Monitor.class);
         fakes.services.put(Monitor.class, fakes.monitor);
         assertFails(
-                ErrorCode.UNAVAILABLE, "Monitor was replaced a moment ago", () -> pinset.allocateBlocks(pin(1, 4, 4)));
+                ErrorCode.UNAVAILABLE, "Monitor was just replaced", () -> pinset.allocateBlocks(pin(1, 4, 4)));
         CompletableFuture<Pin> pinning = pinset.pin(pin(1, 4, 4)).toCompletableFuture();
         assertThat(pinning).isNotDone();
 
