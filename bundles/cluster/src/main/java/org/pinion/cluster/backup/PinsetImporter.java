@@ -133,8 +133,9 @@ final class PinsetImporter implements PinsetImport {
             }
             if (wishes.replace()) {
                 if (read.size() > MAX_REPLACED) {
-                    throw bad("the input has " + read.size() + " pins, and an import that replaces the pin set takes at most "
-                            + MAX_REPLACED + "; stop the peer and use: ipfs-cluster-service state import");
+                    throw bad("the input has " + read.size()
+                            + " pins, and an import that replaces the pin set takes at most " + MAX_REPLACED
+                            + "; stop the peer and use: ipfs-cluster-service state import");
                 }
                 kept = new Fingerprints((int) read.size());
                 try (Cursor<Pin> all = read.pins()) {

@@ -136,7 +136,8 @@ final class HealthService implements Health {
             if (keys.isEmpty()) {
                 throw broken;
             }
-            error = String.valueOf(broken.getMessage()); // the blocks that were removed before the failure are still reported
+            error = String.valueOf(
+                    broken.getMessage()); // the blocks that were removed before the failure are still reported
         }
         return new RepoGc(self, config.get().settings().peername(), keys, error, more, heldBack);
     }

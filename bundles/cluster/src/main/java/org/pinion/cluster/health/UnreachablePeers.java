@@ -73,8 +73,8 @@ final class UnreachablePeers implements AlertListener {
 
     /** The text of the problem for a peer that became unreachable at {@code when}. */
     String text(Instant when) {
-        return "unreachable since " + when.truncatedTo(ChronoUnit.SECONDS) + "; start it, or check the network between the peers. "
-                + RepinningAdvice.of(config.now());
+        return "unreachable since " + when.truncatedTo(ChronoUnit.SECONDS)
+                + "; start it, or check the network between the peers. " + RepinningAdvice.of(config.now());
     }
 
     /** The peers that are unreachable now, each with the time when it became so. */

@@ -171,7 +171,8 @@ final class InformerScheduler implements InformerTrigger {
         }
         for (Reading reading : all) {
             if (reading == null || reading.name() == null || reading.value() == null) {
-                throw new IllegalStateException("it returned a reading that is null, or has no name or value: " + reading);
+                throw new IllegalStateException(
+                        "it returned a reading that is null, or has no name or value: " + reading);
             }
         }
         boolean valid = all.stream().allMatch(Reading::valid);

@@ -55,7 +55,7 @@ final class PingPublisher {
     /** The monitor, IPFS connector and datastore that were last seen, to detect their replacement. */
     private List<@Nullable Object> sources = List.of();
 
-    PingPublisher(LocalPeer peer, MetricPublisher metrics, InformerScheduler measuring, IpfsIdCache node) {
+    PingPublisher(LocalPeer peer, MetricPublisher metrics, InformerScheduler informers, IpfsIdCache node) {
         executors = peer.executors();
         problems = peer.problems();
         config = peer.part(ClusterConfig.class);
@@ -63,7 +63,7 @@ final class PingPublisher {
         ipfs = peer.part(IpfsConnector.class);
         datastore = peer.part(Datastore.class);
         this.metrics = metrics;
-        this.informers = measuring;
+        this.informers = informers;
         this.node = node;
         boundary = new ClusterBoundary(peer);
         lane = executors.lane("cluster.loops", MAX_QUEUED);

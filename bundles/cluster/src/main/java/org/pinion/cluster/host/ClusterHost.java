@@ -195,7 +195,10 @@ public final class ClusterHost {
     }
 
     private void open(ClusterSettings settings) {
-        Routings ways = routings.now(); // Looked up before the host exists; otherwise the listeners would attach them to it a second time.
+        Routings ways =
+                routings.now(); // Looked up before the host exists; otherwise the listeners would attach them to it a
+        // second
+        // time.
         LocalDiscoveries nearby = discoveries.now();
         opened = RestartSettings.of(settings);
         openedWith = settings;

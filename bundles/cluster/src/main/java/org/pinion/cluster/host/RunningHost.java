@@ -125,8 +125,8 @@ final class RunningHost {
             throw e;
         }
         Path file = dependencies.folder.root().resolve(settings.peerstoreFile());
-        PeerConnector connector =
-                new PeerConnector(host, file, settings.connections().low(), dependencies.trusted, dependencies.executors);
+        PeerConnector connector = new PeerConnector(
+                host, file, settings.connections().low(), dependencies.trusted, dependencies.executors);
         Registration registration = host.listen(connector);
         ClusterLog.listening(host.addresses().stream()
                 .map(address -> address.withPeerId(host.id()))

@@ -249,8 +249,8 @@ final class PeersService implements Peers {
         if (onlyUs) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletionStage<Void> joined = CompletableFuture.failedFuture(
-                new ClusterException(ErrorCode.NOT_FOUND, name + " resolves to no address that ends in /p2p/<peer id>"));
+        CompletionStage<Void> joined = CompletableFuture.failedFuture(new ClusterException(
+                ErrorCode.NOT_FOUND, name + " resolves to no address that ends in /p2p/<peer id>"));
         for (Map.Entry<PeerId, List<Multiaddr>> peer : peers.entrySet()) {
             joined = joined.exceptionallyCompose(failure -> join(peer.getKey(), peer.getValue()));
         }

@@ -80,8 +80,8 @@ final class RemovedPeers {
         if (hasMemberList && hadMemberList) {
             members.stream().filter(member -> !now.contains(member)).forEach(this::forget);
         }
-        withConnector(
-                connector -> now.stream().filter(peer -> !members.contains(peer)).forEach(connector::readmit));
+        withConnector(connector ->
+                now.stream().filter(peer -> !members.contains(peer)).forEach(connector::readmit));
         members = now;
         hadMemberList = hasMemberList;
     }

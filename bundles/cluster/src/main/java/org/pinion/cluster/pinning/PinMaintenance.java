@@ -129,9 +129,7 @@ final class PinMaintenance {
                 count++;
             }
         } catch (RuntimeException e) {
-            LOG.warn(
-                    "cannot retry failed pins: {}",
-                    ClusterException.of(e).getMessage());
+            LOG.warn("cannot retry failed pins: {}", ClusterException.of(e).getMessage());
         }
         if (count > 0) {
             LOG.info("retrying {} pins", count);
@@ -160,9 +158,7 @@ final class PinMaintenance {
                 }
             }
         } catch (RuntimeException e) {
-            LOG.warn(
-                    "cannot check for expired pins: {}",
-                    ClusterException.of(e).getMessage());
+            LOG.warn("cannot check for expired pins: {}", ClusterException.of(e).getMessage());
         }
     }
 

@@ -26,8 +26,12 @@ import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.placement.PinAllocator;
 import org.pinion.cluster.placement.PinMover;
 import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
@@ -109,10 +113,20 @@ public final class PinsetService implements Pinset {
     }
 
     private CompletionStage<Cid> resolve(String path) {
-        Optional<Cid> known = IpfsPath.cid(path);
-        return known.isPresent()
-                ? CompletableFuture.completedFuture(known.get())
-                : swarm.call(node -> node.resolve(IpfsPath.withNamespace(path)));
+        IpfsPath parsed = parse(path);
+        Optional<Cid> bare = parsed.bareCid();
+        return bare.isPresent()
+                ? CompletableFuture.completedFuture(bare.get())
+                : swarm.call(node -> node.resolve(parsed.toString()));
+    }
+
+    private static IpfsPath parse(String path) {
+        try {
+            return IpfsPath.parse(path);
+        } catch (InvalidPathException e) {
+            String reason = e.cidError().orElse("it must start with /ipfs/, /ipns/, /ipld/ or a CID");
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "invalid path \"" + path + "\": " + reason, e);
+        }
     }
 
     @Override

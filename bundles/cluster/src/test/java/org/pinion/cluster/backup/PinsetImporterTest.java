@@ -143,7 +143,7 @@ class PinsetImporterTest {
         assertThat(run(ADD)).isEqualTo(counts(2, 0, 0, 0, 0));
         assertThat(fakes.state.pins.get(cid(1)).allocations()).containsExactly(peer(3));
         assertThat(fakes.state.pins.get(cid(1)).timestamp()).isEqualTo(old);
-        // there are not enough others: it waits for those that it names
+        // too few other peers exist, so the pin keeps its saved allocations
         assertThat(fakes.state.pins.get(cid(2)).allocations()).containsExactly(peer(77));
         assertThat(run(ADD)).isEqualTo(counts(0, 0, 2, 0, 0));
     }

@@ -72,6 +72,7 @@ public final class Fakes {
     public final FakeConsensus consensus = new FakeConsensus(state);
     public final FakeMonitor monitor = new FakeMonitor(executors);
     public final FakeTracker tracker = new FakeTracker();
+    public final ByWeight allocator = new ByWeight();
     public final FakeRpc rpc = new FakeRpc();
     public final PinsetWriter writer = new PinsetWriter(peer, List::of);
     private PlacementModule placement;
@@ -85,7 +86,7 @@ public final class Fakes {
         services.put(Monitor.class, monitor);
         services.put(PinTracker.class, tracker);
         services.put(RpcClient.class, rpc);
-        services.put(Allocator.class, new ByWeight());
+        services.put(Allocator.class, allocator);
     }
 
     /** The placement of this peer, assembled at the first use. */
@@ -353,8 +354,11 @@ public final class Fakes {
 
     /** Heavier peers first. */
     public static final class ByWeight implements Allocator {
+        public int metricLookups;
+
         @Override
         public List<String> metrics() {
+            metricLookups++;
             return List.of("freespace");
         }
 

@@ -107,6 +107,7 @@ class ClusterHealthTest {
             assertThat(problem.code()).isEqualTo("peer-away");
             assertThat(problem.peer()).isEqualTo(peer(2));
             assertThat(problem.peername()).isEqualTo("two");
+            assertThat(problem.text()).startsWith("unreachable since " + problem.since() + "; ");
         });
         assertThat(alerts).as("the monitor makes one of the ping").isEmpty();
 

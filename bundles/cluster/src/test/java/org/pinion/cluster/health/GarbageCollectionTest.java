@@ -31,7 +31,7 @@ import org.pinion.spi.RepoStat;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
 
-/** A garbage collection tells what it removed, however much that is and however it ends. */
+/** A garbage collection reports what it removed, even if that is a lot or the run fails. */
 class GarbageCollectionTest {
     private final Fakes fakes = new Fakes();
     private final HealthService health =

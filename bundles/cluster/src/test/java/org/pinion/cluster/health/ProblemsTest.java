@@ -41,7 +41,7 @@ import org.pinion.spi.PeerInfo;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.monitor.PeerClocks;
 
-/** What is wrong with a peer is known there and at the others. */
+/** A peer's problems are reported by the peer itself and by the other members. */
 class ProblemsTest {
     private static final ProblemKey FULL = new ProblemKey(SELF, "disk-full");
 
@@ -56,7 +56,7 @@ class ProblemsTest {
         ProblemDebouncer episodes = new ProblemDebouncer();
         List<String> told = new ArrayList<>();
         for (int second = 0; second < 200; second++) {
-            // it goes away for a moment, which is not worth a word
+            // a short absence of the problem is not reported
             boolean there = second < 130 && second != 70;
             episodes.update(
                             there ? Map.of(FULL, second + " bytes free") : Map.of(),
@@ -151,7 +151,8 @@ class ProblemsTest {
         assertThat(clocks.problems()).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo("clocks-apart");
             assertThat(problem.text())
-                    .isEqualTo("the clock of " + peer(2) + " is 1h0m0s ahead of that of this peer; synchronize the clocks with NTP");
+                    .isEqualTo("the clock of " + peer(2)
+                            + " is 1h0m0s ahead of that of this peer; synchronize the clocks with NTP");
         });
         assertThat(new PeerDirectory(fakes.peer).problems(peer(2)))
                 .singleElement()

@@ -26,7 +26,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Reachability;
 import org.pinion.spi.health.Problem;
 
-/** Whether others reach this peer is told here, in its identity and in its pings. */
+/** The reachability of this peer is reported locally, in its identity and in its pings. */
 class ReachabilityCheckTest {
     private final Fakes fakes = new Fakes();
     private final FakeHost host = new FakeHost();

@@ -30,7 +30,7 @@ import org.pinion.cluster.common.Fakes;
 import org.pinion.spi.informer.Informer;
 import org.pinion.spi.informer.Informer.Reading;
 
-/** Informers of strangers may do what they like: they are named, and the peer goes on. */
+/** A third-party informer that misbehaves is named in the log, and the peer keeps running. */
 class InformerSchedulerTest {
     private final Fakes fakes = new Fakes();
     private final InformerScheduler measuring = new InformerScheduler(fakes.peer, new MetricPublisher(fakes.peer));
@@ -94,7 +94,7 @@ class InformerSchedulerTest {
     private List<String> lines() {
         return log.toString(StandardCharsets.UTF_8)
                 .lines()
-                .filter(line -> line.contains("informer") && line.contains("fails"))
+                .filter(line -> line.contains("informer") && line.contains(" failed"))
                 .toList();
     }
 

@@ -117,7 +117,7 @@ class PeerConnectorTest {
         executors.advance(Duration.ofSeconds(2));
         assertThat(Files.readAllLines(file))
                 .containsExactly("/ip4/10.0.0.6/tcp/1/p2p/" + peer(6), "/ip4/10.0.0.6/tcp/2/p2p/" + peer(6), at(5, 1));
-        assertThat(Files.list(folder)).hasSize(1);
+        assertThat(folder.toFile().list()).hasSize(1);
     }
 
     @Test

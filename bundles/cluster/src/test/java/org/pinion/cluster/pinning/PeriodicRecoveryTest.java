@@ -25,7 +25,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PeriodicRecovery;
 import org.pinion.spi.pintracker.PinTracker;
 
-/** The recovery that nobody asked for leaves permanent failures alone. */
+/** Periodic recovery does not retry permanent failures. */
 class PeriodicRecoveryTest {
     @Test
     void aTrackerThatKnowsPermanentFailuresIsAskedOnlyForTheRetryableOnes() {

@@ -69,8 +69,7 @@ class PinsetServiceTest {
     void metricsThatComeInAfterTheMonitorWasReplacedAreWaitedFor() throws Exception {
         fakes.services.remove(Monitor.class);
         fakes.services.put(Monitor.class, fakes.monitor);
-        assertFails(
-                ErrorCode.UNAVAILABLE, "Monitor was just replaced", () -> pinset.allocateBlocks(pin(1, 4, 4)));
+        assertFails(ErrorCode.UNAVAILABLE, "Monitor was just replaced", () -> pinset.allocateBlocks(pin(1, 4, 4)));
         CompletableFuture<Pin> pinning = pinset.pin(pin(1, 4, 4)).toCompletableFuture();
         assertThat(pinning).isNotDone();
 
@@ -103,6 +102,14 @@ class PinsetServiceTest {
         assertThat(Fakes.now(pinset.pin(pin(1, 1, 1))).allocations()).containsExactly(peer(2));
         fakes.settings(Fakes.settings(false, true, PinOnly.UNTRUSTED));
         assertThat(Fakes.now(pinset.pin(pin(2, 1, 1))).allocations()).containsExactly(peer(3));
+    }
+
+    @Test
+    void pinningAgainGathersTheCandidatesOnce() {
+        Fakes.now(pinset.pin(pin(1, 1, 1)));
+        int forNewPin = fakes.allocator.metricLookups;
+        Fakes.now(pinset.pin(pin(1, 1, 1)));
+        assertThat(fakes.allocator.metricLookups).isEqualTo(2 * forNewPin).isPositive();
     }
 
     @Test
@@ -194,16 +201,13 @@ class PinsetServiceTest {
     }
 
     @Test
-    void pathsAreResolvedOnlyWhenTheyMustBe() {
-        String cid = cid(1).toString();
-        assertThat(IpfsPath.cid(cid)).contains(cid(1));
-        assertThat(IpfsPath.cid("/ipfs/" + cid + "/")).contains(cid(1));
-        assertThat(IpfsPath.cid("/ipld/" + cid)).contains(cid(1));
-        assertThat(IpfsPath.cid("/ipns/example.com")).isEmpty();
-        assertThat(IpfsPath.cid(cid + "/a/b")).isEmpty();
-        assertThat(IpfsPath.withNamespace(cid + "/a/b")).isEqualTo("/ipfs/" + cid + "/a/b");
-        assertThatThrownBy(() -> IpfsPath.cid("/http/x")).hasMessageContaining("/http/x");
-        assertThatThrownBy(() -> IpfsPath.cid("/ipfs/nonsense")).hasMessageContaining("nonsense");
+    void aPathThatIsOnlyACidNeedsNoIpfsNodeAndAnInvalidOneIsABadRequest() {
+        PinOptions options = PinOptions.builder().build();
+        for (String path : List.of(cid(1).toString(), "/ipfs/" + cid(1) + "/", "/ipld/" + cid(1))) {
+            assertThat(Fakes.now(pinset.pinPath(path, options)).cid()).isEqualTo(cid(1));
+        }
+        assertFails(ErrorCode.BAD_REQUEST, "/http/x", () -> pinset.pinPath("/http/x", options));
+        assertFails(ErrorCode.BAD_REQUEST, "nonsense", () -> pinset.pinPath("/ipfs/nonsense", options));
     }
 
     @Test

@@ -42,7 +42,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 
-/** Sharded content goes as a whole, and takes nothing with it that others need. */
+/** Sharded content is unpinned as a whole, except for shards that other content uses. */
 class ShardedPinsTest {
     private final Fakes fakes = new Fakes();
     private final PinsetService pinset = fakes.pinset();

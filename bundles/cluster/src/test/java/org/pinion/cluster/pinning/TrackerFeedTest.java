@@ -44,7 +44,7 @@ class TrackerFeedTest {
     private final List<String> got = new ArrayList<>();
     private long waiting;
 
-    /** Notes what it gets. */
+    /** Records the calls that it receives. */
     private final PinTracker tracker = (PinTracker) java.lang.reflect.Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {PinTracker.class}, (proxy, method, arguments) -> {
                 switch (method.getName()) {

@@ -44,9 +44,9 @@ const WORDS = {
   alert: (event) => ['warning', 'bad', [h('b', null, nameOf(event.alert.peer)), `: ${plainly(alertText(event.alert))}`]],
 };
 
-/** An alert is a metric that nobody renewed, or a problem with its words as value. */
+/** An alert is either an expired metric, or a problem whose value is its text. */
 export function alertText(alert) {
-  return /\s/.test(alert.value) ? alert.value : alert.name === 'ping' ? 'nothing is heard of it' : `its metric ${alert.name} has expired`;
+  return /\s/.test(alert.value) ? alert.value : alert.name === 'ping' ? 'unreachable' : `its metric ${alert.name} has expired`;
 }
 
 export function eventRow(event, exactly) {
