@@ -48,7 +48,7 @@ class FormsTest {
         JsonBuffer out = new JsonBuffer(4);
         out.string("a\"\\<>&\n\r\t\b\f\u0001\u007fü€😀\u2028\ud800x");
         assertThat(text(out))
-                .isEqualTo("\"a\\\"\\\\\\u003c\\u003e\\u0026\\n\\r\\t\\b\\f\\u0001\u007fü€😀\\u2028\\ufffdx\"");
+                .isEqualTo("\"a\\\"\\\\\\u003c\\u003e\\u0026\\n\\r\\t\\b\\f\\u0001\u007fü€😀\\u2028\ufffdx\"");
     }
 
     @Test
