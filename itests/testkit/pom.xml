@@ -69,4 +69,41 @@
       <optional>true</optional>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The schema templates, so that a third party can test a schema that includes one. -->
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>templates</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/org/pinion/config/templates</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>../../bundles/api/server/src/main/resources/OSGI-INF</directory>
+                  <includes>
+                    <include>settings.json</include>
+                  </includes>
+                  <targetPath>http</targetPath>
+                </resource>
+                <resource>
+                  <directory>../../bundles/pintracker/common/src/main/resources/OSGI-INF</directory>
+                  <includes>
+                    <include>settings.json</include>
+                  </includes>
+                  <targetPath>pin_tracker</targetPath>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
 import org.pinion.config.follower.FollowerPorts;
 import org.pinion.config.init.PeerInitializer;
+import org.pinion.config.schema.Schema;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.FollowerFiles;
 
@@ -39,13 +41,14 @@ public final class FollowerSetup implements FollowerFiles {
     @Override
     public List<String> reservePorts(Path folder, Map<String, String> environment) throws IOException {
         Path root = folder.toAbsolutePath().normalize();
+        Schema schema = JarSchemas.of(root);
         ServiceFile.Raw raw;
         try {
             raw = FollowerConfig.applyOverrides(
-                    FollowerConfig.template(root, true, new ArrayList<>()), root, environment);
+                    FollowerConfig.template(root, true, new ArrayList<>()), root, environment, schema);
         } catch (IllegalArgumentException faulty) {
             return List.of(); // The configuration check that follows reports the error.
         }
-        return new FollowerPorts(root, environment, ConfigDocument.copyOf(raw.json())).reserve();
+        return new FollowerPorts(root, environment, ConfigDocument.copyOf(raw.json()), schema).reserve();
     }
 }

@@ -31,6 +31,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.config.discovery.BundleSchemas;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.identity.IdentityFile;
 import org.pinion.config.identity.PeerSecrets;
@@ -44,6 +45,7 @@ import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ClusterSecretHex;
 import org.pinion.config.view.FollowerTemplateBuilder;
+import org.pinion.config.view.SchemaCatalog;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ConfigReset;
@@ -51,6 +53,7 @@ import org.pinion.spi.config.FollowerTemplates;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.config.SettingsCatalog;
 import org.pinion.spi.part.Parts;
 
 /**
@@ -69,6 +72,7 @@ public final class PeerConfiguration {
     private final ConfigLog events = new ConfigLog();
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
     private final Parts parts;
+    private @Nullable BundleSchemas schemas;
     private @Nullable ClusterConfig offered;
     private @Nullable ServiceRegistration<?> cluster;
 
@@ -85,7 +89,8 @@ public final class PeerConfiguration {
         List<String> faults = new ArrayList<>();
         DaemonFlags flags = flags(faults);
         Map<String, String> environment = System.getenv();
-        LoadedConfig loaded = LoadedConfig.of(Path.of(folder), environment, flags);
+        BundleSchemas declared = new BundleSchemas(context, Path.of(folder));
+        LoadedConfig loaded = LoadedConfig.of(Path.of(folder), environment, flags, declared.schema());
         ConfigRevision first = ConfigRevision.first(loaded, flags);
         faults.addAll(loaded.faults());
         loaded.notes().forEach(events::note);
@@ -103,11 +108,16 @@ public final class PeerConfiguration {
         first.selection().store().ifPresent(store -> events.datastore(store.factory(), store.section()));
         SectionPublisher publisher = new SectionPublisher(admin, secrets, events);
         RunningConfig.Ends ends = new RunningConfig.Ends(publisher, this::offer, new FrameworkComponentWatch(context));
-        RunningConfig started = new RunningConfig(first, flags.afterStart(), environment, ends, events);
+        RunningConfig started = new RunningConfig(first, flags.afterStart(), ends, events);
         Folder root = new Folder(loaded.folder(), PeerPaths.own(loaded.folder()));
         registrations.add(context.registerService(PeerFolder.class, root, null));
         registrations.add(context.registerService(Secrets.class, secrets, null));
         started.start();
+        schemas = declared;
+        declared.follow(label -> started.current().document().section(label) != null, started::schemaChanged);
+        SettingsCatalog catalog =
+                new SchemaCatalog(() -> started.current().loaded().schema());
+        registrations.add(context.registerService(SettingsCatalog.class, catalog, null));
         registrations.add(context.registerService(
                 SynchronousConfigurationListener.class, new ConfigAdminListener(started), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
@@ -154,6 +164,9 @@ public final class PeerConfiguration {
     /** Takes the services back; the configurations stay. */
     @Deactivate
     public void close() {
+        if (schemas != null) {
+            schemas.close();
+        }
         registrations.forEach(PeerConfiguration::unregister);
         parts.close();
         ServiceRegistration<?> last = cluster;

@@ -63,6 +63,7 @@ public final class PeerFiles implements ConfigFiles {
         LoadedConfig loaded = LoadedConfig.of(folder, environment, daemon);
         ComponentSelection selection = ComponentSelection.of(loaded, daemon);
         List<String> notes = new ArrayList<>(loaded.notes());
+        loaded.schema().problems().forEach(problem -> notes.add("warning: " + problem));
         IdentityFile identity = loaded.identity();
         if (identity != null && loaded.faults().isEmpty() && IdentityFile.isMissing(loaded.folder())) {
             Path file = loaded.folder().resolve(IdentityFile.FILE);

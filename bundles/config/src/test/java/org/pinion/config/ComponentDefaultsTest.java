@@ -23,15 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
-import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 
 /**
- * A component whose configuration somebody else makes, without {@code config}, has its defaults from a file in its bundle. The
- * file says what an empty section of service.json means; {@code -Dpinion.pages.write=true} writes it anew.
+ * A configuration that is made without {@code config} gets its defaults from the component description, and the component
+ * runtime reads only properties files. They are generated from the schema by {@code -Dpinion.pages.write=true}.
  */
 class ComponentDefaultsTest {
     private static final boolean WRITE = Boolean.getBoolean("pinion.pages.write");
@@ -61,7 +60,7 @@ class ComponentDefaultsTest {
     @Test
     void theyAreThoseOfAnEmptySection() throws Exception {
         int found = 0;
-        for (Section section : Schema.sections()) {
+        for (Section section : JarSchemas.of(ROOT).sections()) {
             String folder = section.pid().replace("org.pinion.", "bundles/").replace('.', '/');
             Path own = ROOT.resolve(folder).resolve(FILE);
             Path other = ROOT.resolve(ELSEWHERE.getOrDefault(section.label(), folder + "/" + FILE));
@@ -80,25 +79,16 @@ class ComponentDefaultsTest {
         if (WRITE) {
             Files.writeString(file, wanted);
         }
-        assertThat(file).as("to write it anew: ./pinion pages").hasContent(wanted);
+        assertThat(file).as("to regenerate it: ./pinion pages").hasContent(wanted);
     }
 
     private static String lines(Section section) {
         SettingValues values = new SettingValues();
-        section.keys().forEach(key -> values.set(key.path(), leftOut(key)));
+        section.keys().forEach(key -> values.set(key.path(), key.isRequired() ? key.fallback() : key.whenLeftOut()));
         return ActiveSection.of(section, values).properties().entrySet().stream()
                 .filter(property -> !property.getKey().equals(ActiveSection.SECTION))
                 .map(property -> property.getKey() + "=" + text(property) + "\n")
                 .collect(Collectors.joining());
-    }
-
-    /** As in the reference, some keys are 0 or empty in a section that is there without them. */
-    private static Object leftOut(SettingKey key) {
-        Object zero = key.kind().zero();
-        boolean isZero = key.missing() == SettingKey.Missing.ZERO
-                && (zero == null
-                        || key.rules().stream().allMatch(rule -> rule.holds().test(zero)));
-        return isZero ? zero : key.fallback();
     }
 
     private static String text(Map.Entry<String, Object> property) {

@@ -113,6 +113,8 @@ public final class FakeFramework {
             case "getProperty" -> properties.get((String) arguments[0]);
             case "registerService" -> register((Class<?>) arguments[0], arguments[1]);
             case "getBundle" -> systemBundle();
+            case "getBundles" -> new Bundle[0];
+            case "addBundleListener", "removeBundleListener" -> null;
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }

@@ -66,7 +66,7 @@ class RulesTest {
                 "cluster/disable_repinning|\"yes\"|must be true or false",
                 "cluster/resource_manager/memory_limit_bytes|-1|must be a whole number from 0",
                 "consensus/crdt/trusted_peers|[\"nobody\"]|error parsing trusted peers",
-                "consensus/crdt/trusted_peers|\"*\"|must be a list of texts",
+                "consensus/crdt/trusted_peers|\"*\"|must be a list of strings",
                 "consensus/crdt/repair_interval|\"-1s\"|must be 0s or more",
                 "consensus/crdt/rebroadcast_interval|\"0s\"|must be more than 0s",
                 "consensus/crdt/batching/max_queue_size|-1|must be more than 0",
@@ -82,8 +82,8 @@ class RulesTest {
                 "api/restapi/max_header_bytes|1000|restapi.max_header_bytes must be not less then 4096",
                 "api/pinsvcapi/max_header_bytes|1000|pinsvcapi.max_header_bytes must be not less then 4096",
                 "api/restapi/basic_auth_credentials|{}|restapi.basic_auth_creds should be null or have at least one entry",
-                "api/restapi/basic_auth_credentials|{\"u\":1}|basic_auth_credentials = (hidden): must be an object of texts",
-                "api/restapi/headers|{\"X\":\"y\"}|must be an object of lists of texts",
+                "api/restapi/basic_auth_credentials|{\"u\":1}|basic_auth_credentials = (hidden): must be an object of strings",
+                "api/restapi/headers|{\"X\":\"y\"}|must be an object of lists of strings",
                 "api/restapi/id|\"12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU\"|all ID, private_key and libp2p_listen_multiaddress should be set",
                 "api/ipfsproxy/node_multiaddress|\"x\"|must be a multiaddress",
                 "api/ipfsproxy/max_header_bytes|1|ipfsproxy.max_header_size must be greater or equal to 4096",
@@ -101,7 +101,7 @@ class RulesTest {
                 "pin_tracker/stateless/priority_pin_max_retries|-1|must be more than 0",
                 "monitor/pubsubmon|{}|pubsubmon.check_interval too low",
                 "monitor/pubsubmon/check_interval|\"soon\"|pubsubmon.check_interval too low",
-                "allocator/balanced/allocate_by|\"freespace\"|must be a list of texts",
+                "allocator/balanced/allocate_by|\"freespace\"|must be a list of strings",
                 "informer/disk/metric_ttl||disk.metric_ttl is invalid",
                 "informer/disk/metric_ttl|\"soon\"|disk.metric_ttl is invalid",
                 "informer/disk/metric_ttl|\"30\"|must be a duration like 30s or 1h30m, more than 0s",
@@ -111,7 +111,7 @@ class RulesTest {
                 "informer/pinqueue/weight_bucket_size|-1|pinqueue.WeightBucketSize is invalid",
                 "informer/tags/metric_ttl|\"soon\"|must be a duration",
                 "informer/tags/metric_ttl|\"0s\"|must be more than 0s",
-                "informer/tags/tags|{\"a\":1}|must be an object of texts",
+                "informer/tags/tags|{\"a\":1}|must be an object of strings",
                 "informer/numpin|{\"metric_ttl\":\"0s\"}|numpin.metric_ttl is invalid",
                 "observations/metrics|{}|loadMetricsOptions: PrometheusEndpoint multiaddr",
                 "observations/tracing|{}|JaegerAgentEndpoint multiaddr",
@@ -129,7 +129,7 @@ class RulesTest {
                 "datastore/badger|{}|unknown datastore",
                 "informer|{}|no informers are passed",
                 "ipfs_connector/embedded|{}|ipfs_connector.ipfshttp, ipfs_connector.embedded are there, must be one",
-                "source|7|must be a text"
+                "source|7|must be a string"
             })
     void whatTheReferenceRefusesIsRefusedWithFileKeyAndRange(String path, String json, String message) {
         PeerDir peer = PeerDir.fresh(dir).set(path, json == null ? "" : json);

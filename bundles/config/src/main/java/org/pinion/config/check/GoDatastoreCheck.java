@@ -21,7 +21,7 @@ import java.util.List;
 import org.pinion.config.load.ClusterSettingsReader;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
-import org.pinion.config.schema.DatastoreSections;
+import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.spi.config.ConfigFiles.Store;
 import org.pinion.spi.config.TextFile;
@@ -36,7 +36,7 @@ public final class GoDatastoreCheck {
 
     public static void check(LoadedConfig loaded, Store store, DaemonFlags flags, List<String> notes)
             throws IOException {
-        if (!DatastoreSections.REFERENCE.contains(store.section())
+        if (!SectionNames.GO_DATASTORES.contains(store.section())
                 || hasFiles(store.folder().resolve(store.factory()))) {
             return;
         }

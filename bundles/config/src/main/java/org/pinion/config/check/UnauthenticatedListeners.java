@@ -21,7 +21,7 @@ import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.config.schema.ConsensusSections;
+import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -97,7 +97,7 @@ public final class UnauthenticatedListeners {
                         || (section.label().equals("consensus.crdt")
                                 && loaded.values(section.label())
                                         .texts("trusted_peers")
-                                        .contains(ConsensusSections.ANYONE)));
+                                        .contains(SettingValues.ANY_PEER)));
     }
 
     private static Stream<String> addresses(ActiveSection section) {

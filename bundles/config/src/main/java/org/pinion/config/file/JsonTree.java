@@ -141,7 +141,7 @@ public final class JsonTree {
             return "a list";
         }
         if (json instanceof String) {
-            return "a text";
+            return "a string";
         }
         return json instanceof Boolean ? "true or false" : "a number";
     }

@@ -104,6 +104,6 @@ public final class ServiceFile {
         if (source instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException(origin + ": source is " + JsonTree.typeOf(source) + ", must be a text");
+        throw new IllegalArgumentException(origin + ": source is " + JsonTree.typeOf(source) + ", must be a string");
     }
 }

@@ -83,8 +83,8 @@ public final class FollowerConfig {
      *
      * @throws IllegalArgumentException if the template does not use CRDT consensus, or local.json cannot be read
      */
-    public static ServiceFile.Raw applyOverrides(ServiceFile.Raw template, Path folder, Map<String, String> environment)
-            throws IOException {
+    public static ServiceFile.Raw applyOverrides(
+            ServiceFile.Raw template, Path folder, Map<String, String> environment, Schema schema) throws IOException {
         ConfigDocument document = ConfigDocument.copyOf(template.json());
         Path local = folder.resolve(PeerPaths.FOLLOWER_OVERRIDES);
         if (Files.exists(local)) {
@@ -105,18 +105,18 @@ public final class FollowerConfig {
         document.only("api", "restapi", Map.of("http_listen_multiaddress", "/unix" + folder.resolve(SOCKET)));
         document.json().remove("observations");
         document.json().remove("source");
-        fitStorageToShare(document, environment);
+        fitStorageToShare(document, environment, schema);
         return new ServiceFile.Raw(document.json(), template.origin());
     }
 
-    private static void fitStorageToShare(ConfigDocument document, Map<String, String> environment) {
+    private static void fitStorageToShare(ConfigDocument document, Map<String, String> environment, Schema schema) {
         Map<?, ?> node = document.section(EMBEDDED);
         Map<?, ?> cluster = document.section("cluster");
         if (node == null || cluster == null || node.containsKey("storage_max")) {
             return;
         }
         String share = environment.getOrDefault("CLUSTER_FOLLOWERSHARE", String.valueOf(cluster.get("follower_share")));
-        storageMax(share).ifPresent(limit -> document.set(EMBEDDED, "storage_max", limit));
+        storageMax(share, schema).ifPresent(limit -> document.set(EMBEDDED, "storage_max", limit));
     }
 
     /**
@@ -124,13 +124,15 @@ public final class FollowerConfig {
      * limit is 25% above the share, because a pin's size is known only after it was fetched, and released blocks stay
      * until garbage collection.
      */
-    public static Optional<String> storageMax(String share) {
-        if (!ByteSize.isOne(share) || !FollowerShare.parse(share).isInBytes()) {
+    public static Optional<String> storageMax(String share, Schema schema) {
+        if (!ByteSize.isOne(share)
+                || !FollowerShare.parse(share).isInBytes()
+                || schema.find(EMBEDDED).isEmpty()) {
             return Optional.empty();
         }
         long gigabytes = (long) Math.ceil(ByteSize.parse(share) * STORAGE_PER_SHARE / 1e9);
         String needed = gigabytes + "GB";
-        long usual = ByteSize.parse(Schema.get(EMBEDDED).defaults().text("storage_max"));
+        long usual = ByteSize.parse(schema.get(EMBEDDED).defaults().text("storage_max"));
         return ByteSize.parse(needed) > usual ? Optional.of(needed) : Optional.empty();
     }
 

@@ -64,9 +64,11 @@ public final class FollowerPorts {
     private final Path folder;
     private final Map<String, String> environment;
     private final ConfigDocument document;
+    private final Schema schema;
 
     /** @param document the template with local.json applied */
-    public FollowerPorts(Path folder, Map<String, String> environment, ConfigDocument document) {
+    public FollowerPorts(Path folder, Map<String, String> environment, ConfigDocument document, Schema schema) {
+        this.schema = schema;
         this.folder = folder;
         this.environment = environment;
         this.document = document;
@@ -152,15 +154,15 @@ public final class FollowerPorts {
         return replaced;
     }
 
-    /** Empty if the section is absent or its addresses are malformed, which the section's own check reports. */
+    /** Empty if the section or its bundle is absent, or its addresses are malformed, which the section's own check reports. */
     private List<String> configured(String label, String path) {
         Map<?, ?> section = document.section(label);
-        if (section == null) {
+        if (section == null || schema.find(label).isEmpty()) {
             return List.of();
         }
         Object json = section.get(path);
         try {
-            return json == null ? Schema.get(label).defaults().texts(path) : texts(ValueType.ADDRESSES.fromJson(json));
+            return json == null ? schema.get(label).defaults().texts(path) : texts(ValueType.ADDRESSES.fromJson(json));
         } catch (IllegalArgumentException malformed) {
             return List.of();
         }
@@ -168,7 +170,7 @@ public final class FollowerPorts {
 
     /** The addresses that {@code init} writes to local.json count as defaults, not as the volunteer's choice. */
     private boolean isMovable(String label, String path, List<String> configured) throws IOException {
-        Section section = Schema.get(label);
+        Section section = schema.get(label);
         if (environment.containsKey(section.key(path).orElseThrow().variable(section.variablePrefix()))) {
             return false;
         }

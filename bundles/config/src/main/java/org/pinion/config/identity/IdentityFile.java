@@ -108,7 +108,7 @@ public record IdentityFile(PeerId id, PrivateKey key) {
         if (value instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException(name + " is " + JsonTree.typeOf(value) + ", must be a text");
+        throw new IllegalArgumentException(name + " is " + JsonTree.typeOf(value) + ", must be a string");
     }
 
     private static IdentityFile of(String id, String key) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.file.PeerPaths;
@@ -39,10 +40,11 @@ import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.load.ClusterSettingsReader;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ClusterSecretHex;
-import org.pinion.config.schema.DatastoreSections;
 import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
+import org.pinion.config.schema.SectionNames;
+import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -53,15 +55,6 @@ import org.pinion.spi.config.ConfigFiles.InitResult;
 
 /** Makes service.json, identity.json and peerstore as the reference's {@code init}. Nothing is written before all is checked. */
 public final class PeerInitializer {
-    /** Sections whose listeners get free ports. */
-    private static final Map<String, String> LISTENERS = Map.of(
-            "cluster", "listen_multiaddress",
-            "api.restapi", "http_listen_multiaddress",
-            "api.pinsvcapi", "http_listen_multiaddress",
-            "api.ipfsproxy", "listen_multiaddress",
-            "api.kuborpc", "listen_multiaddress",
-            "ipfs_connector.embedded", "listen_multiaddresses");
-
     private static final String EMBEDDED = "ipfs_connector.embedded";
     /** The bootstrap peers and the delegated router that Kubo uses beside its DHT. */
     private static final Map<String, List<String>> KUBO_DEFAULTS = Map.of(
@@ -78,12 +71,14 @@ public final class PeerInitializer {
 
     private final Path folder;
     private final InitOptions options;
+    private final Schema schema;
     private final Map<String, SettingValues> sections = new LinkedHashMap<>();
     private final List<String> lines = new ArrayList<>();
 
     public PeerInitializer(Path folder, InitOptions options) {
         this.folder = folder.toAbsolutePath().normalize();
         this.options = options;
+        schema = JarSchemas.of(this.folder);
     }
 
     /** All three files with a whole configuration. */
@@ -93,7 +88,7 @@ public final class PeerInitializer {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         for (String type : Schema.TYPES) {
             sections.forEach((label, values) -> {
-                Section section = Schema.get(label);
+                Section section = schema.get(label);
                 if (section.type().equals(type)) {
                     Section.put(json, label, section.toJson(values, false));
                 }
@@ -134,7 +129,7 @@ public final class PeerInitializer {
                 local.set(EMBEDDED, path, node.get(path));
             }
             notes.add("The embedded IPFS node stores at most "
-                    + FollowerConfig.storageMax(share).orElse(node.text("storage_max")) + "; set " + EMBEDDED
+                    + FollowerConfig.storageMax(share, schema).orElse(node.text("storage_max")) + "; set " + EMBEDDED
                     + ".storage_max in " + folder.resolve(PeerPaths.FOLLOWER_OVERRIDES) + " to change that.");
         }
         if (!local.json().isEmpty()) {
@@ -164,8 +159,8 @@ public final class PeerInitializer {
         if (!Set.of("crdt", "raft").contains(options.consensus())) {
             throw bad("choosing consensus: flag value must be set to 'raft' or 'crdt'");
         }
-        if (!DatastoreSections.REFERENCE.contains(options.datastore())
-                && !DatastoreSections.OURS.contains(options.datastore())) {
+        if (!SectionNames.GO_DATASTORES.contains(options.datastore())
+                && !SectionNames.ENGINES.contains(options.datastore())) {
             throw bad("choosing datastore: flag value must be set to 'leveldb', 'badger', 'badger3' or 'pebble'"
                     + " (or to 'rocksdb' or 'mvstore')");
         }
@@ -195,7 +190,7 @@ public final class PeerInitializer {
                         // As in the reference, a file for Raft names no datastore; RocksDB is used then.
                         crdt || isMvStore() ? Stream.of("datastore." + options.datastore()) : Stream.<String>empty())
                 .flatMap(labels -> labels)
-                .forEach(label -> sections.put(label, Schema.get(label).defaults()));
+                .forEach(label -> sections.put(label, defaults(label)));
         if (embedded) {
             get(EMBEDDED).set("listen_multiaddresses", ListenAddresses.EMBEDDED_NODE);
             get(EMBEDDED).set("routing", "auto");
@@ -204,6 +199,14 @@ public final class PeerInitializer {
         new SecureRandom().nextBytes(secret);
         get("cluster").set("secret", HexFormat.of().formatHex(secret));
         get("cluster").set("peername", LoadedConfig.hostName());
+    }
+
+    private SettingValues defaults(String label) {
+        try {
+            return schema.get(label).defaults();
+        } catch (IllegalArgumentException e) {
+            throw bad("making the configuration: the distribution is incomplete: " + e.getMessage());
+        }
     }
 
     private boolean isMvStore() {
@@ -221,15 +224,15 @@ public final class PeerInitializer {
     private void randomPorts() throws IOException {
         try (FreePortFinder ports = new FreePortFinder()) {
             for (Map.Entry<String, SettingValues> section : sections.entrySet()) {
-                String path = LISTENERS.get(section.getKey());
-                if (path == null) {
-                    continue;
+                for (SettingKey key : schema.get(section.getKey()).keys()) {
+                    if (key.listener()) {
+                        List<String> free = new ArrayList<>();
+                        for (String address : section.getValue().texts(key.path())) {
+                            free.add(ports.replace(address));
+                        }
+                        section.getValue().set(key.path(), List.copyOf(free));
+                    }
                 }
-                List<String> free = new ArrayList<>();
-                for (String address : section.getValue().texts(path)) {
-                    free.add(ports.replace(address));
-                }
-                section.getValue().set(path, List.copyOf(free));
             }
         }
         if (sections.containsKey("api.kuborpc")) {
@@ -244,7 +247,7 @@ public final class PeerInitializer {
     private void applyEnvironment() {
         List<String> faults = new ArrayList<>();
         EnvironmentReader reader = new EnvironmentReader(options.environment(), folder, faults, lines);
-        sections.replaceAll((label, values) -> reader.apply(Schema.get(label), values));
+        sections.replaceAll((label, values) -> reader.apply(schema.get(label), values));
         if (!faults.isEmpty()) {
             throw bad("applying environment variables to configuration: " + String.join("\n", faults));
         }
@@ -256,10 +259,10 @@ public final class PeerInitializer {
             return;
         }
         KUBO_DEFAULTS.forEach((path, values) -> {
-            String variable = Schema.get(EMBEDDED)
+            String variable = schema.get(EMBEDDED)
                     .key(path)
                     .orElseThrow()
-                    .variable(Schema.get(EMBEDDED).variablePrefix());
+                    .variable(schema.get(EMBEDDED).variablePrefix());
             if (!options.environment().containsKey(variable)) {
                 get(EMBEDDED).set(path, values);
             }

@@ -27,7 +27,6 @@ import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.ValueType;
@@ -90,7 +89,7 @@ final class ConfigEdits {
             Map<String, Object> before,
             Dictionary<String, Object> properties,
             LoadedConfig loaded) {
-        Section section = Schema.find(active.label()).orElse(null);
+        Section section = loaded.schema().find(active.label()).orElse(null);
         if (section == null) {
             applyUnknown(document, active, before, properties);
             return;

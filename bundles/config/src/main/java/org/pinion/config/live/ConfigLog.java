@@ -44,6 +44,12 @@ public final class ConfigLog {
         LOG.debug("{}", note);
     }
 
+    void schemaDeferred(String fault) {
+        LOG.warn(
+                "a bundle's new schema does not apply until this is corrected, and the next start refuses it: {}",
+                fault);
+    }
+
     public void openNetwork() {
         LOG.warn("Cluster secret is empty, cluster will start on unprotected network.");
     }

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.config.check.UnauthenticatedListeners;
 import org.pinion.config.check.UnauthenticatedListeners.Finding;
@@ -64,7 +65,6 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     private static final String SAVE = "; cluster:config-save writes it to service.json";
 
     private final Path folder;
-    private final Map<String, String> environment;
     private final SectionPublisher publisher;
     private final Consumer<ClusterConfig> cluster;
     private final ComponentSwapper swapper;
@@ -87,13 +87,11 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
      */
     public record Ends(SectionPublisher publisher, Consumer<ClusterConfig> cluster, ComponentWatch presence) {}
 
-    public RunningConfig(
-            ConfigRevision first, DaemonFlags flags, Map<String, String> environment, Ends ends, ConfigLog events) {
+    public RunningConfig(ConfigRevision first, DaemonFlags flags, Ends ends, ConfigLog events) {
         running = first;
         folder = first.loaded().folder();
         file = first.loaded().json();
         this.flags = flags;
-        this.environment = environment;
         this.events = events;
         publisher = ends.publisher;
         cluster = ends.cluster;
@@ -121,6 +119,23 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     private ConfigRevision candidate(ConfigDocument document) {
         LoadedConfig loaded = running.loaded();
         return running.next(loaded.with(new ServiceFile.Raw(document.json(), loaded.origin())), flags);
+    }
+
+    /** Validates the running document against the schema of bundles that were installed, updated or removed, and republishes it. */
+    public synchronized void schemaChanged(Schema schema) {
+        running.loaded().declare(schema);
+        ConfigRevision next = running.redeclared(flags);
+        Stream.concat(next.faults().stream(), next.loaded().deferredFaults().stream())
+                .filter(fault -> !running.loaded().deferredFaults().contains(fault))
+                .forEach(events::schemaDeferred);
+        if (next.faults().isEmpty()) {
+            try {
+                publish(next);
+                running = next;
+            } catch (IOException | IllegalStateException e) {
+                events.broken("applying the schema of a bundle", e);
+            }
+        }
     }
 
     private void publish(ConfigRevision next) throws IOException {
@@ -231,11 +246,11 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     }
 
     private synchronized List<String> reload(boolean keepUnsaved) {
-        LoadedConfig loaded = LoadedConfig.of(folder, environment, flags);
+        LoadedConfig loaded = running.loaded().reread(flags);
         Map<String, @Nullable Object> read =
                 ConfigDocument.copyOf(loaded.json()).json();
         UnsavedChanges unsaved =
-                new UnsavedChanges(file, keepUnsaved ? running.document().json() : file, read);
+                new UnsavedChanges(file, keepUnsaved ? running.document().json() : file, read, loaded.schema());
         if (loaded.faults().isEmpty()) {
             loaded = loaded.with(new ServiceFile.Raw(unsaved.merged(), loaded.origin()));
             loaded.faults().addAll(unsaved.conflicts(loaded.origin()));
@@ -338,7 +353,9 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         Map<?, ?> kept = json == null ? parked.get(label) : json;
         return kept != null
                 ? kept
-                : Schema.find(label)
+                : running.loaded()
+                        .schema()
+                        .find(label)
                         .map(section -> (Map<?, ?>) section.toJson(section.defaults(), false))
                         .orElse(Map.of());
     }

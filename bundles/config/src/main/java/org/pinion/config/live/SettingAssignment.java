@@ -62,7 +62,7 @@ record SettingAssignment(
             }
             String label = depth == 1 ? parts[0] : parts[0] + "." + parts[1];
             String path = name.equals(label) ? "" : name.substring(label.length() + 1);
-            Section section = Schema.find(label).orElse(null);
+            Section section = running.loaded().schema().find(label).orElse(null);
             String origin = running.loaded().origin();
             if (section == null && running.document().section(label) == null) {
                 boolean known =

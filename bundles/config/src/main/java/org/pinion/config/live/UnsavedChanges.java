@@ -31,6 +31,7 @@ import org.pinion.config.schema.Section;
 final class UnsavedChanges {
     private final List<String> kept = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
+    private final Schema schema;
     private final Map<String, @Nullable Object> merged;
 
     /**
@@ -40,7 +41,8 @@ final class UnsavedChanges {
      * @param running the document that runs
      * @param file the file as it is now
      */
-    UnsavedChanges(Map<?, ?> base, Map<?, ?> running, Map<?, ?> file) {
+    UnsavedChanges(Map<?, ?> base, Map<?, ?> running, Map<?, ?> file, Schema schema) {
+        this.schema = schema;
         merged = merge("", base, running, file);
     }
 
@@ -87,8 +89,8 @@ final class UnsavedChanges {
     }
 
     /** The value of a key is merged whole: two lists of users must not be mixed into a third that nobody wrote. */
-    private static boolean isKey(String path) {
-        for (Section section : Schema.sections()) {
+    private boolean isKey(String path) {
+        for (Section section : schema.sections()) {
             if (section.keys().stream().anyMatch(key -> path.equalsIgnoreCase(section.label() + "." + key.path()))) {
                 return true;
             }

@@ -25,23 +25,32 @@ import java.util.stream.Collectors;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.config.schema.ConsensusSections;
-import org.pinion.config.schema.DatastoreSections;
 import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.SectionNames;
+import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.ConfigFiles.Listener;
 import org.pinion.spi.config.ConfigFiles.Store;
 
-/** Which components run, and with which values: exactly one of a single-valued type. */
+/** Selects the components that run, and their values. Of a type that is not in {@link Schema#MANY}, exactly one runs. */
 public final class ComponentSelection {
 
     /** What {@code --alloc} named in the 0.11 era, and the metric that stands for it. */
     private static final Map<String, String> STRATEGIES =
             Map.of("disk-freespace", "freespace", "disk-reposize", "reposize", "numpin", "numpin");
 
-    /** Properties with addresses that a component opens. */
+    /** A third-party component of these types runs only if the file has none of these sections. */
+    private static final Set<String> PREFERRED = Set.of(
+            "consensus.crdt",
+            "consensus.raft",
+            "pin_tracker.stateless",
+            "pin_tracker.maptracker",
+            "monitor.pubsubmon",
+            "allocator.balanced");
+
+    /** The properties that count as listen addresses in a section without a schema. */
     private static final List<String> LISTENING = List.of(
             "http.listen.multiaddress",
             "legacy.http.listen.multiaddress",
@@ -62,7 +71,7 @@ public final class ComponentSelection {
         this.faults = loaded.faults();
     }
 
-    /** Decides; adds to the faults of {@code loaded}. With faults nothing is active. */
+    /** Selects the components and adds to the faults of {@code loaded}. If there are faults, nothing is active. */
     public static ComponentSelection of(LoadedConfig loaded, DaemonFlags flags) {
         ComponentSelection selection = new ComponentSelection(loaded, flags);
         if (loaded.isRead()) {
@@ -81,7 +90,7 @@ public final class ComponentSelection {
         return active;
     }
 
-    /** Goes on with the components that run of these types, whichever the file names now. */
+    /** Keeps the running components of these types, whichever ones the file names now. */
     void keep(ComponentSelection running, Set<String> types) {
         Map<String, ActiveSection> chosen = new LinkedHashMap<>(active);
         active.clear();
@@ -111,12 +120,7 @@ public final class ComponentSelection {
         single("monitor", "monitor.pubsubmon");
         single("allocator", "allocator.balanced");
         connector();
-        for (String type : Schema.TYPES) {
-            if (Schema.MANY.contains(type)) {
-                loaded.present(type).forEach(this::add);
-            }
-        }
-        addThirdPartySections();
+        addRemainingSections();
         if (active.values().stream().noneMatch(section -> section.type().equals("informer"))
                 && !loaded.isFaulty("informer")) {
             faults.add(loaded.origin() + ": informer: no component, must be at least one, for example tags"
@@ -149,7 +153,7 @@ public final class ComponentSelection {
     }
 
     private String consensus() {
-        List<String> found = loaded.present("consensus");
+        List<String> found = preferred("consensus");
         String wanted = flags.consensus();
         if (!wanted.isEmpty() && !Set.of("crdt", "raft").contains(wanted)) {
             faults.add("--consensus " + wanted + ": must be crdt or raft");
@@ -161,8 +165,8 @@ public final class ComponentSelection {
                     + wanted);
             return wanted;
         }
-        if (wanted.isEmpty() && found.isEmpty() && !found("consensus").isEmpty()) {
-            return ""; // one of somebody else: addThirdPartySections() hands its keys over
+        if (wanted.isEmpty() && found.isEmpty() && !loaded.present("consensus").isEmpty()) {
+            return ""; // addRemainingSections() selects the third-party consensus
         }
         if (wanted.isEmpty() && found.size() != 1 && loaded.isFaulty("consensus")) {
             return ""; // its fault is known
@@ -184,7 +188,7 @@ public final class ComponentSelection {
     private void trustBootstrap() {
         SettingValues crdt = loaded.values("consensus.crdt");
         List<String> trusted = crdt.texts("trusted_peers");
-        if (flags.noTrust() || trusted.contains(ConsensusSections.ANYONE)) {
+        if (flags.noTrust() || trusted.contains(SettingValues.ANY_PEER)) {
             return;
         }
         Set<String> more = new LinkedHashSet<>(trusted);
@@ -195,7 +199,7 @@ public final class ComponentSelection {
     }
 
     private void datastore(String consensus) {
-        List<String> found = found("datastore");
+        List<String> found = loaded.present("datastore");
         if (consensus.equals("crdt") && found.size() != 1) {
             if (loaded.isFaulty("datastore")) {
                 return;
@@ -204,30 +208,34 @@ public final class ComponentSelection {
                     + ", must be exactly one (error creating datastore: unknown datastore)");
             return;
         }
-        String label = found.isEmpty() ? "datastore." + DatastoreSections.DEFAULT_ENGINE : found.get(0);
+        String label = found.stream()
+                .filter(one -> SectionNames.ENGINES.contains(SectionNames.engine(one.substring("datastore.".length()))))
+                .findFirst()
+                .orElse(found.isEmpty() ? "datastore." + SectionNames.DEFAULT_ENGINE : found.get(0));
         String name = label.substring("datastore.".length());
-        if (loaded.unknown().containsKey(label)) {
-            return; // a store of somebody else: addThirdPartySections() hands its keys over
+        String engine = SectionNames.engine(name);
+        if (!SectionNames.ENGINES.contains(engine)) {
+            return; // addRemainingSections() selects the third-party datastore
         }
+        Map<Object, Object> json = new LinkedHashMap<>(loaded.unknown().getOrDefault(label, Map.of()));
         SettingValues values = loaded.values(label).copy();
-        Path folder = folder(name, values.text("folder"));
+        Path folder = folder(name, json.get("folder") instanceof String given ? given : values.text("folder"));
         values.set("folder", folder.toString());
-        ActiveSection section = ActiveSection.of(Schema.get(label), values);
-        active.put(section.pid(), section);
-        String engine = DatastoreSections.engine(name);
+        json.put("folder", folder.toString());
+        ActiveSection section = add(label, values, json);
         store = Optional.of(new Store(name, engine, folder, section.properties()));
     }
 
     /**
-     * Where the engine makes its own folder. Folders of the reference's stores are never opened: ours stands beside one
-     * that was chosen.
+     * Returns the folder in which the engine creates its own. IPFS Cluster's data is never opened, so a folder that was
+     * configured for one of its datastores gets a sibling.
      */
     private Path folder(String name, String folder) {
         if (folder.isEmpty() || folder.equals(name)) {
             return PeerPaths.own(loaded.folder()).resolve("data");
         }
         Path chosen = loaded.folder().resolve(folder).normalize();
-        return DatastoreSections.REFERENCE.contains(name)
+        return SectionNames.GO_DATASTORES.contains(name)
                 ? chosen.resolveSibling(chosen.getFileName() + ".pinion")
                 : chosen;
     }
@@ -248,47 +256,68 @@ public final class ComponentSelection {
     }
 
     private void connector() {
-        List<String> found = found("ipfs_connector");
+        List<String> found = loaded.present("ipfs_connector");
         if (found.size() > 1) {
             faults.add(loaded.origin() + ": ipfs_connector: " + String.join(", ", found) + " are there, must be one");
         } else {
-            single("ipfs_connector", found.isEmpty() ? "ipfs_connector.ipfshttp" : found.get(0));
+            add(found.isEmpty() ? "ipfs_connector.ipfshttp" : found.get(0));
         }
     }
 
-    private List<String> found(String type) {
-        List<String> found = new ArrayList<>(loaded.present(type));
-        loaded.unknown().keySet().stream()
-                .filter(label -> label.startsWith(type + "."))
-                .forEach(found::add);
-        return found;
+    private List<String> preferred(String type) {
+        return loaded.present(type).stream().filter(PREFERRED::contains).toList();
     }
 
-    /** Adds our component, unless the file names only one of somebody else. */
+    /** Adds Pinion's component, unless the file names only a third-party one. */
     private void single(String type, String label) {
-        if (!loaded.present(type).isEmpty() || found(type).isEmpty()) {
+        if (!preferred(type).isEmpty() || loaded.present(type).isEmpty()) {
             add(label);
         }
     }
 
-    /** Sections of other people's bundles: of a single-valued type only where ours leaves room. */
-    private void addThirdPartySections() {
-        loaded.unknown().forEach((label, json) -> {
-            ActiveSection section = ActiveSection.ofUnknown(label, json);
-            boolean room = Schema.MANY.contains(section.type())
-                    || active.values().stream().noneMatch(other -> other.type().equals(section.type()));
-            if (room) {
-                active.put(section.pid(), section);
+    /** Adds all sections of the types in {@link Schema#MANY}, and the first third-party section of a type that has none yet. */
+    private void addRemainingSections() {
+        for (String type : Schema.TYPES) {
+            for (String label : loaded.present(type)) {
+                if (Schema.MANY.contains(type)
+                        || (!PREFERRED.contains(label)
+                                && active.values().stream()
+                                        .noneMatch(other -> other.type().equals(type)))) {
+                    add(label);
+                }
+                note(label);
             }
+        }
+    }
+
+    private void note(String label) {
+        Optional<String> pid = active.values().stream()
+                .filter(section -> section.label().equals(label))
+                .map(ActiveSection::pid)
+                .findFirst();
+        String origin = loaded.origin() + ": ";
+        if (loaded.unknown().containsKey(label)) {
             loaded.notes()
-                    .add(loaded.origin() + ": unknown component " + label
-                            + (room ? " is handed to whoever takes PID " + section.pid() : " has no effect"));
-        });
+                    .add(origin + "unknown component " + label
+                            + pid.map(found -> " has no schema, so its keys are passed unchecked to the PID " + found)
+                                    .orElse(" has no effect"));
+        } else if (pid.isEmpty() && !PREFERRED.contains(label) && faults.isEmpty()) {
+            loaded.notes().add(origin + label + " has no effect, because another component of its type is selected");
+        }
     }
 
     private void add(String label) {
-        ActiveSection section = ActiveSection.of(Schema.get(label), loaded.values(label));
+        add(label, loaded.values(label), loaded.unknown().getOrDefault(label, Map.of()));
+    }
+
+    /** Uses the validated values if the section has a schema, and its JSON otherwise. */
+    private ActiveSection add(String label, SettingValues values, Map<?, ?> json) {
+        ActiveSection section = loaded.schema()
+                .find(label)
+                .map(schema -> ActiveSection.of(schema, values))
+                .orElseGet(() -> ActiveSection.ofUnknown(label, json));
         active.put(section.pid(), section);
+        return section;
     }
 
     /**
@@ -318,13 +347,23 @@ public final class ComponentSelection {
         active.values().stream()
                 .filter(section -> !loaded.isFaulty(section.label()))
                 .forEach(section -> {
-                    for (String key : LISTENING) {
+                    for (String key : listenerProperties(section.label())) {
                         if (section.properties().get(key) instanceof String[] addresses) {
                             addListeners(listeners, section.label(), List.of(addresses));
                         }
                     }
                 });
         return listeners;
+    }
+
+    private List<String> listenerProperties(String label) {
+        return loaded.schema()
+                .find(label)
+                .map(section -> section.keys().stream()
+                        .filter(SettingKey::listener)
+                        .map(SettingKey::property)
+                        .toList())
+                .orElse(LISTENING);
     }
 
     private static void addListeners(List<Listener> listeners, String label, List<String> addresses) {

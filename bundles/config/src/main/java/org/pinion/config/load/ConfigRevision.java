@@ -23,10 +23,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
+import org.pinion.config.file.ServiceFile;
 import org.pinion.config.identity.IdentityFile;
 import org.pinion.config.listeners.BindCheck;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingKey.Applies;
@@ -80,15 +80,37 @@ public record ConfigRevision(
     }
 
     private void freeze(LoadedConfig changed) {
-        for (Section section : Schema.sections()) {
+        for (Section section : changed.schema().sections()) {
             if (runs(section.label())) {
                 SettingValues running = loaded.values(section.label());
                 SettingValues values = changed.values(section.label());
                 section.keys().stream()
-                        .filter(key -> !key.applies().isLive())
+                        .filter(key -> !key.applies().isLive() && declares(section.label(), key))
                         .forEach(key -> values.set(key.path(), running.get(key.path())));
             }
         }
+    }
+
+    /** A bundle that was installed or updated since may have keys for which this revision has no comparable value. */
+    private boolean declares(String label, SettingKey key) {
+        return loaded.schema()
+                .find(label)
+                .flatMap(section -> section.key(key.path()))
+                .filter(own -> own.kind() == key.kind())
+                .isPresent();
+    }
+
+    /**
+     * Returns the same document under the schema that was last {@linkplain LoadedConfig#declare declared}. Its listeners are not
+     * probed: nobody could act on a refusal, and a listener that cannot open is reported and retried by its component.
+     */
+    public ConfigRevision redeclared(DaemonFlags flags) {
+        LoadedConfig changed = loaded.with(new ServiceFile.Raw(document.json(), loaded.origin()));
+        Map<String, SettingValues> asked = changed.allValues();
+        freeze(changed);
+        ComponentSelection chosen = ComponentSelection.of(changed, flags);
+        chosen.keep(selection, FIXED);
+        return new ConfigRevision(document, changed, asked, chosen);
     }
 
     public List<String> faults() {
@@ -157,10 +179,9 @@ public record ConfigRevision(
             @Nullable ActiveSection before,
             @Nullable ActiveSection after,
             List<Change> changes) {
-        Section section = Schema.find(label).orElse(null);
-        if (section == null) {
-            if (!Objects.equals(
-                            loaded.unknown().get(label), next.loaded.unknown().get(label))
+        Section section = next.loaded.schema().find(label).orElse(null);
+        if (section == null || loaded.schema().find(label).isEmpty()) {
+            if (!Objects.equals(document.section(label), next.document.section(label))
                     && before != null
                     && after != null) {
                 changes.add(new Change(label, ": changed", Applies.AGAIN));
@@ -170,7 +191,7 @@ public record ConfigRevision(
         SettingValues old = wanted(label);
         SettingValues fresh = next.wanted(label);
         for (SettingKey key : section.keys()) {
-            if (!Objects.equals(old.get(key.path()), fresh.get(key.path()))) {
+            if (declares(label, key) && !Objects.equals(old.get(key.path()), fresh.get(key.path()))) {
                 String what = key.secret()
                         ? fresh.get(key.path()) == null ? ": removed" : ": changed"
                         : ": " + text(key, old.get(key.path())) + " -> " + text(key, fresh.get(key.path()));

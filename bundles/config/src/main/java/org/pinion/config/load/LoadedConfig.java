@@ -24,8 +24,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.file.RemoteConfigSource;
@@ -36,22 +39,28 @@ import org.pinion.config.identity.IdentityFile;
 import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
+import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SectionReader;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 
 /**
- * Everything that file and environment say, before it is decided which components run. With faults, the rest may be
- * incomplete.
+ * The content of service.json and the environment, validated against a schema, before the components are selected. If there
+ * are faults, the values may be incomplete.
  */
 public final class LoadedConfig {
     private final Path folder;
     private final Map<String, String> environment;
+    private final Schema schema;
+    /** What the bundles declare now. It differs from {@link #schema} while the running values violate it. */
+    private Schema declared;
+
+    private List<String> deferred = List.of();
     private final List<String> faults = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final Map<String, SettingValues> values = new LinkedHashMap<>();
     private final Set<String> present = new LinkedHashSet<>();
-    /** Types and sections with something wrong in them. */
+    /** The types and sections that have a fault. */
     private final Set<String> faulty = new HashSet<>();
 
     private final Map<String, Map<?, ?>> unknown = new LinkedHashMap<>();
@@ -60,19 +69,26 @@ public final class LoadedConfig {
     private boolean sourceUnavailable;
     private @Nullable IdentityFile identity;
 
-    private LoadedConfig(Path folder, Map<String, String> environment) {
+    private LoadedConfig(Path folder, Map<String, String> environment, Schema schema) {
+        this.schema = schema;
+        this.declared = schema;
         this.folder = folder;
         this.environment = environment;
     }
 
-    /** Reads and checks service.json, environment and identity.json of a folder; never fails but by faults. */
+    /** Reads and validates the files of a folder against the schemas in the jars. Errors become {@link #faults}. */
     public static LoadedConfig of(Path folder, Map<String, String> environment) {
         return of(folder, environment, DaemonFlags.NONE);
     }
 
-    /** The same as it counts with these flags. */
+    /** Does the same with the daemon's flags. */
     public static LoadedConfig of(Path folder, Map<String, String> environment, DaemonFlags flags) {
-        LoadedConfig loaded = new LoadedConfig(folder.toAbsolutePath().normalize(), environment);
+        return of(folder, environment, flags, JarSchemas.of(folder));
+    }
+
+    /** Does the same with a given schema. */
+    public static LoadedConfig of(Path folder, Map<String, String> environment, DaemonFlags flags, Schema schema) {
+        LoadedConfig loaded = new LoadedConfig(folder.toAbsolutePath().normalize(), environment, schema);
         try {
             ServiceFile.Raw raw = flags.follow() ? loaded.follower(flags) : ServiceFile.read(loaded.folder);
             loaded.json = raw.json();
@@ -89,21 +105,65 @@ public final class LoadedConfig {
 
     private ServiceFile.Raw follower(DaemonFlags flags) throws IOException {
         ServiceFile.Raw raw = FollowerConfig.applyOverrides(
-                FollowerConfig.template(folder, flags.fetched(), notes), folder, environment);
+                FollowerConfig.template(folder, flags.fetched(), notes), folder, environment, schema);
         ConfigDocument document = ConfigDocument.copyOf(raw.json());
-        new FollowerPorts(folder, environment, document).apply();
+        new FollowerPorts(folder, environment, document, schema).apply();
         return new ServiceFile.Raw(document.json(), raw.origin());
     }
 
-    /** Another configuration of the same folder, environment and identity. */
+    /** Reads the files again, with the schema that {@link #with} would use. */
+    public LoadedConfig reread(DaemonFlags flags) {
+        return tolerant(with -> of(folder, environment, flags, with));
+    }
+
+    /** Returns another configuration of the same folder, environment and identity. */
     public LoadedConfig with(ServiceFile.Raw raw) {
-        LoadedConfig other = new LoadedConfig(folder, environment);
-        other.json = raw.json();
-        other.origin = raw.origin();
-        other.readSections();
-        other.readEnvironment();
-        other.identity = identity;
-        return other;
+        return tolerant(with -> {
+            LoadedConfig other = new LoadedConfig(folder, environment, with);
+            other.json = raw.json();
+            other.origin = raw.origin();
+            other.readSections();
+            other.readEnvironment();
+            other.identity = identity;
+            return other;
+        });
+    }
+
+    /** Makes {@link #with} and {@link #reread} use another schema. This configuration keeps its own. */
+    public void declare(Schema latest) {
+        declared = latest;
+    }
+
+    /**
+     * Loads with the declared schema. A section that violates it without having been edited keeps its previous schema, or none:
+     * otherwise a bundle that is installed later could block every change to the other sections.
+     */
+    private LoadedConfig tolerant(Function<Schema, LoadedConfig> load) {
+        LoadedConfig strict = load.apply(declared);
+        ConfigDocument before = ConfigDocument.copyOf(json);
+        ConfigDocument after = ConfigDocument.copyOf(strict.json);
+        Set<String> unedited = new HashSet<>(strict.faulty);
+        unedited.removeIf(
+                label -> Schema.TYPES.contains(label) || !Objects.equals(before.section(label), after.section(label)));
+        if (unedited.isEmpty()) {
+            return strict;
+        }
+        LoadedConfig lenient = load.apply(declared.reverted(unedited, schema));
+        lenient.declared = declared;
+        lenient.deferred = strict.faults.stream()
+                .filter(fault -> !lenient.faults.contains(fault))
+                .toList();
+        return lenient;
+    }
+
+    /** Returns the schema that the values were validated against. */
+    public Schema schema() {
+        return schema;
+    }
+
+    /** Returns the faults that keep a newer schema from applying to a section; the next start refuses them. */
+    public List<String> deferredFaults() {
+        return deferred;
     }
 
     public static String text(Exception e) {
@@ -138,11 +198,11 @@ public final class LoadedConfig {
             faults.add(origin + ": cluster: missing, must be an object"
                     + " (cluster section failed to validate: cluster.listen_multiaddress is undefined)");
         }
-        for (Section section : Schema.sections()) {
+        for (Section section : schema.sections()) {
             values.computeIfAbsent(section.label(), label -> withHostName(section, section.defaults()));
         }
         if (!present.contains("allocator.balanced")) {
-            values("allocator.balanced").set("allocate_by", List.of("freespace")); // for files older than it
+            values("allocator.balanced").set("allocate_by", List.of("freespace")); // as before that section existed
         }
     }
 
@@ -152,8 +212,7 @@ public final class LoadedConfig {
             return;
         }
         map.forEach((key, value) -> {
-            String name = String.valueOf(key);
-            String label = type + "." + name;
+            String label = type + "." + key;
             if (value == null) {
                 return;
             }
@@ -162,10 +221,11 @@ public final class LoadedConfig {
                 faults.add(origin + ": " + label + " is " + JsonTree.typeOf(value) + ", must be an object");
                 return;
             }
-            Schema.find(type, name).ifPresentOrElse(section -> read(section, component), () -> {
-                if (Schema.isLegacy(type, name)) {
+            schema.find(label).ifPresentOrElse(section -> read(section, component), () -> {
+                if (SectionNames.OBSOLETE.contains(label)) {
                     notes.add(origin + ": component " + label + " of an earlier version has no effect");
                 } else {
+                    present.add(label);
                     unknown.put(label, component);
                 }
             });
@@ -202,10 +262,10 @@ public final class LoadedConfig {
         }
     }
 
-    /** A value that is wrong in the file is not mended by a variable, as in the reference. */
+    /** As in IPFS Cluster, a variable does not repair a section that is invalid in the file. */
     private void readEnvironment() {
         EnvironmentReader reader = new EnvironmentReader(environment, folder, faults, notes);
-        for (Section section : Schema.sections()) {
+        for (Section section : schema.sections()) {
             boolean counts = section.fromEnvironment() || present.contains(section.label());
             if (counts && !faulty.contains(section.label())) {
                 int before = faults.size();
@@ -218,17 +278,17 @@ public final class LoadedConfig {
         }
     }
 
-    /** Whether there is a configuration at all: with faults in it, perhaps. */
+    /** Returns whether a configuration was read, with or without faults. */
     public boolean isRead() {
         return !values.isEmpty();
     }
 
-    /** Whether there is none because nothing was heard from its source. */
+    /** Returns whether there is no configuration because its remote source is unreachable. */
     public boolean isSourceUnavailable() {
         return sourceUnavailable;
     }
 
-    /** Whether something in a section, or around the sections of a type, is wrong. */
+    /** Returns whether a section, or the object of a type, has a fault. */
     boolean isFaulty(String label) {
         return faulty.contains(label);
     }
@@ -259,32 +319,29 @@ public final class LoadedConfig {
         return present.contains(label);
     }
 
-    /** Known components of a type that are in the file, in its order. */
+    /** Returns the labels of the sections of a type, in the order of the file. */
     List<String> present(String type) {
         return present.stream().filter(label -> label.startsWith(type + ".")).toList();
     }
 
-    /** Components that nobody here knows: perhaps another bundle does. */
+    /** Returns the sections of the file that have no schema, by label. */
     public Map<String, Map<?, ?>> unknown() {
         return unknown;
     }
 
+    /** Returns the mutable values of a section; they are empty and detached if it has no schema. */
     public SettingValues values(String label) {
-        SettingValues found = values.get(label);
-        if (found == null) {
-            throw new IllegalArgumentException("no section " + label);
-        }
-        return found;
+        return Objects.requireNonNullElseGet(values.get(label), SettingValues::new);
     }
 
-    /** The values of every known section, as they are now. */
+    /** Returns a copy of the values of every section that has a schema. */
     Map<String, SettingValues> allValues() {
         Map<String, SettingValues> copies = new LinkedHashMap<>();
         values.forEach((label, section) -> copies.put(label, section.copy()));
         return copies;
     }
 
-    /** The environment variable that decides a key of a section before the file does; empty = the file decides. */
+    /** Returns the name of the environment variable that overrides a key, or an empty string. */
     public String variable(Section section, SettingKey key) {
         String name = key.variable(section.variablePrefix());
         boolean read = section.fromEnvironment() || present.contains(section.label());

@@ -25,8 +25,8 @@ import org.pinion.config.file.JsonTree;
 
 /**
  * A section that runs, as Config Admin properties: keys as in service.json with dots for underscores and between nested
- * names; integers are {@code Long}, durations stay texts, lists are {@code String[]}, maps are one JSON text. Secret keys
- * are apart.
+ * names; integers are {@code Long}, durations stay strings, lists are {@code String[]}, maps are one JSON string.
+ * Secrets are kept separately.
  *
  * @param label {@code consensus.crdt}
  * @param type {@code consensus}
@@ -41,6 +41,9 @@ public record ActiveSection(
 
     private static final Pattern SECRET =
             Pattern.compile("(?i)(.*[._])?(secret|private_?key|password|passphrase|credentials|token)");
+
+    /** The one secret of Pinion's own sections whose name does not give it away when its bundle is not installed. */
+    private static final String KUBO_CREDENTIALS = "ipfs_connector.ipfshttp.node_authorization";
 
     public static ActiveSection of(Section section, SettingValues values) {
         Map<String, Object> properties = new TreeMap<>();
@@ -60,11 +63,11 @@ public record ActiveSection(
         return new ActiveSection(section.label(), section.type(), section.pid(), properties, secrets);
     }
 
-    /** A section without a schema: all its keys are handed on. */
+    /** Passes on all keys of a section without a schema. Keys whose names suggest a secret are treated as secrets. */
     public static ActiveSection ofUnknown(String label, Map<?, ?> json) {
         Map<String, Object> properties = new TreeMap<>();
         Map<String, String> secrets = new LinkedHashMap<>();
-        collect("", json, properties, secrets);
+        collect(label, "", json, properties, secrets);
         properties.put(SECTION, label);
         int dot = label.indexOf('.');
         String type = label.substring(0, dot);
@@ -72,13 +75,14 @@ public record ActiveSection(
     }
 
     private static void collect(
-            String prefix, Map<?, ?> json, Map<String, Object> properties, Map<String, String> secrets) {
+            String label, String prefix, Map<?, ?> json, Map<String, Object> properties, Map<String, String> secrets) {
         json.forEach((name, value) -> {
             String path = prefix + name;
-            if (value != null && SECRET.matcher(path).matches()) {
+            if (value != null
+                    && (SECRET.matcher(path).matches() || KUBO_CREDENTIALS.equalsIgnoreCase(label + "." + path))) {
                 secrets.put(path, value instanceof String text ? text : JsonTree.compact(value));
             } else if (value instanceof Map<?, ?> inner) {
-                collect(path + ".", inner, properties, secrets);
+                collect(label, path + ".", inner, properties, secrets);
             } else if (value != null) {
                 properties.put(path.replace('_', '.'), property(value, value));
             }

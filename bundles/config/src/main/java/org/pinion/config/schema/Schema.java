@@ -13,17 +13,19 @@
  */
 package org.pinion.config.schema;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** Every section that is known, in the order of a new file. */
+/** The sections of service.json that bundles have declared, in the order of a new file. Immutable. */
 public final class Schema {
-    public static final Section CLUSTER = ClusterSection.SECTION;
-    /** Top-level keys in the order of a new file. */
+    /** The top-level keys of service.json, in the order of a new file. */
     public static final List<String> TYPES = List.of(
             "cluster",
             "consensus",
@@ -36,59 +38,78 @@ public final class Schema {
             "informer",
             "observations",
             "datastore");
-    /** Types of which several components run at once. */
+
+    /** The types of which several components run at once. */
     public static final Set<String> MANY = Set.of("api", "informer", "observations");
-    /** Components of earlier versions that are accepted and have no effect. */
-    private static final Set<String> LEGACY =
-            Set.of("monitor.monbasic", "allocator.ascendalloc", "allocator.descendalloc", "allocator.metricalloc");
 
-    private static final Map<String, Section> SECTIONS = new LinkedHashMap<>();
+    /** The section {@code cluster}. This bundle declares it, because it reads the secret and the identity from it. */
+    public static final Section CLUSTER = clusterSection();
 
-    static {
-        Stream.of(
-                        Stream.of(CLUSTER),
-                        ConsensusSections.ALL.stream(),
-                        ApiSections.ALL.stream(),
-                        ComponentSections.ALL.stream(),
-                        DatastoreSections.ALL.stream())
-                .flatMap(sections -> sections)
-                .forEach(section -> SECTIONS.put(section.label(), section));
+    private final Map<String, Section> sections = new LinkedHashMap<>();
+    private final List<String> problems;
+
+    Schema(Collection<Section> declared, List<String> problems) {
+        declared.stream()
+                .sorted(Comparator.<Section>comparingInt(section -> TYPES.indexOf(section.type()))
+                        .thenComparing(Section::name))
+                .forEach(section -> sections.put(section.label(), section));
+        this.problems = List.copyOf(problems);
     }
 
-    private Schema() {}
-
-    public static Iterable<Section> sections() {
-        return SECTIONS.values();
+    private static Section clusterSection() {
+        try {
+            SchemaSource source = SchemaSource.read(
+                    "org.pinion.config", "cluster.json", () -> Schema.class.getResourceAsStream("cluster.json"));
+            return SectionParser.parse(
+                    "cluster", source.parse().object("sections").object("cluster"), source, Map.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    public static Optional<Section> find(String type, String name) {
-        return Optional.ofNullable(SECTIONS.get(name.isEmpty() ? type : type + "." + name));
+    /** Returns all sections, beginning with {@code cluster}. */
+    public Collection<Section> sections() {
+        return List.copyOf(sections.values());
     }
 
-    /** A section by its label, {@code cluster} or {@code informer.disk}. */
-    public static Optional<Section> find(String label) {
-        return Optional.ofNullable(SECTIONS.get(label));
+    /** Finds a section by its label, such as {@code cluster} or {@code informer.disk}. */
+    public Optional<Section> find(String label) {
+        return Optional.ofNullable(sections.get(label));
     }
 
-    public static Section get(String label) {
-        Section section = SECTIONS.get(label);
+    /**
+     * Returns a section that has to be declared.
+     *
+     * @throws IllegalArgumentException if no bundle declares it
+     */
+    public Section get(String label) {
+        Section section = sections.get(label);
         if (section == null) {
-            throw new IllegalArgumentException("no section " + label);
+            throw new IllegalArgumentException("no bundle has a schema for the section " + label
+                    + (problems.isEmpty() ? "" : ": " + String.join("; ", problems)));
         }
         return section;
     }
 
-    public static boolean isLegacy(String type, String name) {
-        return LEGACY.contains(type + "." + name);
+    /** Returns one line for each declaration that was ignored, with its jar and the cause. */
+    public List<String> problems() {
+        return problems;
     }
 
-    /** The PID of a section; stores of the reference are aliases of the default engine. */
+    /** Returns a copy in which the given sections are declared as in {@code earlier}, or not at all if it lacks them. */
+    public Schema reverted(Set<String> labels, Schema earlier) {
+        Map<String, Section> mixed = new LinkedHashMap<>(sections);
+        labels.forEach(label -> mixed.compute(label, (key, current) -> earlier.sections.get(label)));
+        return new Schema(mixed.values(), problems);
+    }
+
+    /** Returns the PID of a section's configuration. */
     public static String pid(String type, String name) {
         if (name.isEmpty()) {
-            return "org.pinion.config." + type; // nobody's component: what uses it gets a checked record
+            return "org.pinion.config." + type;
         }
         if (type.equals("datastore")) {
-            return "org.pinion.datastore." + DatastoreSections.engine(name);
+            return "org.pinion.datastore." + SectionNames.engine(name);
         }
         String implementation = name.equals("maptracker") ? "map" : name;
         return "org.pinion." + type.replace("_", "") + "." + implementation;

@@ -18,95 +18,76 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One section of service.json: a component of a type, or {@code cluster}.
+ * The schema of one section of service.json: a component of a type, or {@code cluster}.
  *
- * @param type top-level key, for example {@code pin_tracker}
+ * @param type the top-level key, for example {@code pin_tracker}
  * @param name the component, for example {@code stateless}; empty for {@code cluster}
- * @param keys in the order of a new file
- * @param fromEnvironment whether environment variables are read even when the section is absent
- * @param cross checks of several values together
+ * @param description what the component does; may be empty
+ * @param keys the keys in the order of a new file
+ * @param fromEnvironment whether environment variables are read even if the section is absent
+ * @param checks the rules across keys
+ * @param bundle the symbolic name of the bundle that declares the section
+ * @param origin that bundle or its jar, for messages
  */
-public record Section(String type, String name, List<SettingKey> keys, boolean fromEnvironment, Cross cross) {
-    /** Checks several values together, and may put others in their place. */
+public record Section(
+        String type,
+        String name,
+        String description,
+        List<SettingKey> keys,
+        boolean fromEnvironment,
+        List<Check> checks,
+        String bundle,
+        String origin) {
+    /** Validates several values together, and may normalize them. */
     @FunctionalInterface
-    interface Cross {
-        Cross NONE = (values, given, folder, out) -> {};
-
+    interface Check {
         /**
-         * @param given which paths are in the file or environment
+         * Runs after every key has a value of its type.
+         *
+         * @param given the JSON values from the file or the environment, by path
          * @param folder the peer's folder
          */
-        void check(SettingValues values, Map<String, Object> given, Path folder, Complaints out);
+        void check(SettingValues values, Map<String, Object> given, Path folder, Violations out);
     }
 
-    /** Takes what a check found. */
+    /** Collects the findings of a check. */
     @FunctionalInterface
-    interface Complaints {
+    interface Violations {
         /**
-         * @param path the key
-         * @param range what it must be
-         * @param text the reference's message
-         * @param with other keys that the check looked at: what is wrong with them is told first
+         * Reports a violation, unless the key or one of the related keys is already invalid.
+         *
+         * @param range what the value must be
+         * @param message IPFS Cluster's error message; may be empty
          */
-        void add(String path, String range, String text, String... with);
+        void add(String path, String range, String message, String... related);
     }
 
-    static Section of(String type, String name, SettingKey... keys) {
-        return new Section(type, name, List.of(keys), true, Cross.NONE);
-    }
-
-    Section with(Cross check) {
-        return new Section(type, name, keys, fromEnvironment, check);
-    }
-
-    /** Says of some keys when a change of them counts; a path that ends in a dot means all below it. */
-    Section applies(SettingKey.Applies when, String... paths) {
-        List<String> wanted = List.of(paths);
-        List<SettingKey> marked = keys.stream()
-                .map(key -> wanted.stream()
-                                .anyMatch(path -> path.endsWith(".")
-                                        ? key.path().startsWith(path)
-                                        : key.path().equals(path))
-                        ? key.applies(when)
-                        : key)
-                .toList();
-        return new Section(type, name, marked, fromEnvironment, cross);
-    }
-
-    /** Says of all keys when a change of them counts. */
-    Section applies(SettingKey.Applies when) {
-        return new Section(
-                type, name, keys.stream().map(key -> key.applies(when)).toList(), fromEnvironment, cross);
-    }
-
+    /** Finds a key by its exact path. */
     public Optional<SettingKey> key(String path) {
         return keys.stream().filter(key -> key.path().equals(path)).findFirst();
     }
 
-    /** A section that the reference does not know: its variables count only while the section is there. */
-    Section onlyWhenPresent() {
-        return new Section(type, name, keys, false, cross);
-    }
-
-    /** Name in messages: {@code consensus.crdt}. */
+    /** Returns the name in messages and commands, such as {@code consensus.crdt}. */
     public String label() {
         return name.isEmpty() ? type : type + "." + name;
     }
 
-    /** PID of the component. */
+    /** Returns the PID of the section's configuration. */
     public String pid() {
         return Schema.pid(type, name);
     }
 
-    /** Start of this section's environment variables. */
+    /** Returns the common prefix of the section's environment variables. */
     public String variablePrefix() {
-        return name.isEmpty() ? "CLUSTER_" : "CLUSTER_" + name.toUpperCase(Locale.ROOT) + "_";
+        return name.isEmpty() ? "CLUSTER_" : "CLUSTER_" + name.replace("-", "").toUpperCase(Locale.ROOT) + "_";
     }
 
+    /** Returns a new, mutable set of the default values. */
     public SettingValues defaults() {
         SettingValues values = new SettingValues();
         keys.forEach(key -> values.set(key.path(), key.fallback()));
@@ -114,15 +95,15 @@ public record Section(String type, String name, List<SettingKey> keys, boolean f
     }
 
     /**
-     * The section as JSON.
+     * Returns the values as the section's JSON object.
      *
-     * @param all whether keys are there that a new file leaves out
+     * @param all whether to include the keys that {@code init} omits
      */
     public Map<String, @Nullable Object> toJson(SettingValues values, boolean all) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         for (SettingKey key : keys) {
             Object value = values.get(key.path());
-            boolean isDefault = java.util.Objects.equals(value, key.fallback());
+            boolean isDefault = Objects.equals(value, key.fallback());
             if (all
                     || key.written() == SettingKey.Written.ALWAYS
                     || (key.written() == SettingKey.Written.IF_NOT_DEFAULT && !isDefault)) {
@@ -132,6 +113,7 @@ public record Section(String type, String name, List<SettingKey> keys, boolean f
         return json;
     }
 
+    /** Stores a value under a dotted path, creating the objects on the way. */
     @SuppressWarnings("unchecked")
     public static void put(Map<String, @Nullable Object> json, String path, @Nullable Object value) {
         int dot = path.indexOf('.');
@@ -140,6 +122,6 @@ public record Section(String type, String name, List<SettingKey> keys, boolean f
             return;
         }
         Object inner = json.computeIfAbsent(path.substring(0, dot), name -> new LinkedHashMap<String, Object>());
-        put((Map<String, @Nullable Object>) java.util.Objects.requireNonNull(inner), path.substring(dot + 1), value);
+        put((Map<String, @Nullable Object>) Objects.requireNonNull(inner), path.substring(dot + 1), value);
     }
 }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.JsonTree;
 
 /**
- * Reads one section: matches its keys, applies the rules for missing and bad ones, and collects every fault.
+ * Validates one section against its schema, fills in the defaults, and collects every fault.
  *
- * <p>A fault is one line: where, which key, its value, what it must be, and the reference's message.
+ * <p>A fault is one line with the origin, the key, its value, the allowed values and IPFS Cluster's message.
  */
 public final class SectionReader {
     private static final int SHOWN = 200;
@@ -117,11 +117,12 @@ public final class SectionReader {
                 wrong.add(key.path());
             }
         }
-        section.cross().check(values, given, folder, (path, range, text, with) -> {
-            if (!wrong.contains(path) && Stream.of(with).noneMatch(wrong::contains)) {
-                fault(path, shown(path, values), "must be " + range, text);
+        Section.Violations violations = (path, range, message, related) -> {
+            if (!wrong.contains(path) && Stream.of(related).noneMatch(wrong::contains)) {
+                fault(path, shown(path, values), "must be " + range, message);
             }
-        });
+        };
+        section.checks().forEach(check -> check.check(values, given, folder, violations));
         return values;
     }
 
@@ -134,8 +135,10 @@ public final class SectionReader {
         try {
             value = key.kind().fromJson(json);
         } catch (IllegalArgumentException e) {
-            if (!(json instanceof String) || key.badText() == SettingKey.BadText.FAULT) {
-                fault(key.path(), json, "must be " + key.kind().words(), String.valueOf(e.getMessage()));
+            if (!(json instanceof String) || key.ifInvalid() == SettingKey.IfInvalid.ERROR) {
+                // A parser's message may quote the value.
+                String cause = key.secret() && json instanceof String ? "" : String.valueOf(e.getMessage());
+                fault(key.path(), json, "must be " + key.kind().words(), cause);
                 return key.fallback();
             }
             return instead(key, json);
@@ -143,12 +146,12 @@ public final class SectionReader {
         return checked(key, key.zeroIsDefault() && ValueType.isZero(value) ? key.fallback() : value, "");
     }
 
-    /** What the reference takes in the place of a text that it cannot read; it says nothing then. */
+    /** Substitutes what IPFS Cluster silently uses for a string that it cannot parse, and notes it. */
     private @Nullable Object instead(SettingKey key, Object json) {
         int before = faults.size();
         Object value = checked(
                 key,
-                key.badText() == SettingKey.BadText.ZERO ? key.kind().zero() : key.fallback(),
+                key.ifInvalid() == SettingKey.IfInvalid.ZERO ? key.kind().zero() : key.fallback(),
                 key.kind().words() + ", ");
         if (faults.size() == before) {
             notes.add(line(key.path(), json) + " has no effect: it must be "
@@ -171,7 +174,7 @@ public final class SectionReader {
                 : key.fallback();
     }
 
-    /** @param form stands before the range in the message */
+    /** Applies the rules; {@code form} precedes the range in the message. */
     private @Nullable Object checked(SettingKey key, @Nullable Object value, String form) {
         if (value == null) {
             return null;
@@ -183,7 +186,7 @@ public final class SectionReader {
                         key.path(),
                         shown == null ? "missing" : shown,
                         "must be " + form + rule.range(),
-                        rule.text().replace("%v", String.valueOf(value)));
+                        rule.message().replace("{value}", key.shown(value)));
                 return value;
             }
         }

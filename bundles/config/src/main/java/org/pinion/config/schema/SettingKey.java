@@ -13,31 +13,29 @@
  */
 package org.pinion.config.schema;
 
-import java.math.BigDecimal;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.GoDuration;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.config.file.JsonTree;
 
 /**
  * One key of a section.
  *
- * @param path names from the section down, joined by dots: {@code connection_manager.high_water}
- * @param kind its form
- * @param fallback the default; null = no value
- * @param missing what happens when the key's object is there without it
- * @param zeroIsDefault whether 0, false and empty mean the default
- * @param written when {@code init} writes it
- * @param secret whether it never becomes a component property
- * @param badText what happens when the text cannot be read
- * @param rules checks of the final value
- * @param applies when a changed value counts in a running peer
- * @param text what it is, for people who write a file
+ * @param path the names below the section, joined by dots: {@code connection_manager.high_water}
+ * @param kind the type of its value
+ * @param fallback the default; null if the key has no value by default
+ * @param missing the value if the enclosing object is present without the key
+ * @param zeroIsDefault whether 0, false and an empty value select the default
+ * @param written when {@code init} writes the key
+ * @param secret whether the value is hidden and never becomes a component property
+ * @param ifInvalid what happens to a string that cannot be parsed
+ * @param rules the constraints on the final value
+ * @param applies when a change takes effect in a running peer
+ * @param description the explanation for operators; empty only for keys without effect
+ * @param unit the unit of a number, such as {@code bytes}; may be empty
+ * @param shared whether all peers of a cluster should have the same value
+ * @param listener whether the component listens on these addresses
  */
 public record SettingKey(
         String path,
@@ -47,39 +45,40 @@ public record SettingKey(
         boolean zeroIsDefault,
         Written written,
         boolean secret,
-        BadText badText,
+        IfInvalid ifInvalid,
         List<Rule> rules,
         Applies applies,
-        String text) {
-    /** What a missing key means. */
+        String description,
+        String unit,
+        boolean shared,
+        boolean listener) {
+    /** The value of a missing key. */
     public enum Missing {
         DEFAULT,
         ZERO
     }
 
-    /** When a key goes into a new file. */
+    /** When a key is written to a new file. */
     public enum Written {
         ALWAYS,
         IF_NOT_DEFAULT,
         NEVER
     }
 
-    /** What a text of the wrong form means. */
-    enum BadText {
-        FAULT,
-        /** Keeps the default, as the reference does. */
+    /** The treatment of a string that cannot be parsed. IPFS Cluster tolerates one for some keys. */
+    public enum IfInvalid {
+        ERROR,
         DEFAULT,
-        /** Counts as zero, so that a rule refuses it, as the reference does. */
         ZERO
     }
 
-    /** When a changed value counts in a running peer. */
+    /** When a change takes effect in a running peer. */
     public enum Applies {
         AT_ONCE("applied at once"),
-        /** Listeners or connections are opened again, or the component is. */
+        /** The component restarts, or reopens its listeners or connections. */
         AGAIN("component started again"),
         RESTART("needs a restart of the peer"),
-        /** Checked and kept for the reference. */
+        /** The key is validated and kept only for compatibility with IPFS Cluster. */
         NEVER("has no effect here");
 
         private final String words;
@@ -88,195 +87,59 @@ public record SettingKey(
             this.words = words;
         }
 
-        /** As in answers and in the documentation's table. */
+        /** Returns the wording for reports and tables. */
         public String words() {
             return words;
         }
 
-        /** Whether components of a running peer see it. */
+        /** Returns whether the components of a running peer receive the change. */
         public boolean isLive() {
             return this == AT_ONCE || this == AGAIN;
         }
     }
 
     /**
-     * What a value must be.
+     * A constraint on a value.
      *
-     * @param holds the check; never given null
-     * @param range the allowed range in words
-     * @param text the reference's message, for tools that look for it; {@code %v} stands for the value
+     * @param holds the condition; it is never given null
+     * @param range the allowed values in words
+     * @param message IPFS Cluster's error message, in which {@code {value}} stands for the value; may be empty
+     * @param choices the allowed strings, if the rule enumerates them
      */
-    public record Rule(Predicate<Object> holds, String range, String text) {}
-
-    static SettingKey of(String path, ValueType kind, @Nullable Object fallback) {
-        return new SettingKey(
-                path,
-                kind,
-                fallback,
-                Missing.DEFAULT,
-                false,
-                Written.ALWAYS,
-                false,
-                BadText.FAULT,
-                List.of(),
-                Applies.AT_ONCE,
-                "");
+    public record Rule(Predicate<Object> holds, String range, String message, List<String> choices) {
+        /** Returns whether the rule only requires a value that is not empty. */
+        public boolean isPresenceOnly() {
+            return range.equals(RuleParser.GIVEN);
+        }
     }
 
-    static SettingKey text(String path, String fallback) {
-        return of(path, ValueType.TEXT, fallback);
-    }
-
-    static SettingKey bool(String path, boolean fallback) {
-        return of(path, ValueType.BOOL, fallback);
-    }
-
-    static SettingKey integer(String path, long fallback) {
-        return of(path, ValueType.INT, fallback);
-    }
-
-    static SettingKey duration(String path, String fallback) {
-        return of(path, ValueType.DURATION, GoDuration.parse(fallback));
-    }
-
-    static SettingKey addresses(String path, String... fallback) {
-        return of(path, ValueType.ADDRESSES, List.of(fallback));
-    }
-
-    static SettingKey address(String path, String fallback) {
-        return of(path, ValueType.ADDRESS, fallback);
-    }
-
-    /** Property name in Config Admin. */
+    /** Returns the name of the Config Admin property. */
     public String property() {
         return path.replace('_', '.');
     }
 
-    /** Name of the environment variable of this key in a section. */
+    /** Returns the name of the environment variable, given {@link Section#variablePrefix}. */
     public String variable(String prefix) {
-        return prefix + path.replace("_", "").replace('.', '_').toUpperCase(Locale.ROOT);
+        return prefix + path.replace("_", "").replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** Says what the key is. */
-    SettingKey about(String words) {
-        return new SettingKey(
-                path, kind, fallback, missing, zeroIsDefault, written, secret, badText, rules, applies, words);
+    /** Returns the value that the key has in a section that is present without it. */
+    public @Nullable Object whenLeftOut() {
+        return missing == Missing.ZERO ? kind.zero() : fallback;
     }
 
-    SettingKey positive(String text) {
-        return must(SettingKey::isPositive, "more than " + (kind == ValueType.DURATION ? "0s" : "0"), text);
+    /** Returns whether a section that is present without the key is refused. */
+    public boolean isRequired() {
+        Object value = whenLeftOut();
+        return value != null && !rules.stream().allMatch(rule -> rule.holds().test(value));
     }
 
-    SettingKey notNegative(String text) {
-        return must(
-                value -> ValueType.isZero(value) || isPositive(value),
-                kind == ValueType.DURATION ? "0s or more" : "0 or more",
-                text);
-    }
-
-    SettingKey notEmpty(String text) {
-        return must(value -> !ValueType.isZero(value), "given", text);
-    }
-
-    /** The address of an IPFS node's RPC API. */
-    SettingKey dialled(String message) {
-        return must(value -> isDialled((String) value), "an address with /tcp, or /unix with a path", message);
-    }
-
-    private static boolean isDialled(String address) {
-        try {
-            return RpcEndpoint.of(Multiaddr.parse(address)).port() > 0;
-        } catch (IllegalArgumentException e) {
-            return false;
+    /** Returns a value as it appears in a message: strings without quotes, secrets hidden. */
+    public String shown(@Nullable Object value) {
+        if (secret) {
+            return "(hidden)";
         }
-    }
-
-    /** Where a libp2p host listens: the reference has QUIC addresses in its files, which are passed over. */
-    SettingKey hasTcp(String message) {
-        return must(
-                value -> ((List<?>) value)
-                        .stream().anyMatch(address -> String.valueOf(address).contains("/tcp/")),
-                "with at least one address that has /tcp",
-                message);
-    }
-
-    private static boolean isPositive(Object value) {
-        if (value instanceof Duration duration) {
-            return !duration.isNegative() && !duration.isZero();
-        }
-        return value instanceof BigDecimal decimal ? decimal.signum() > 0 : value instanceof Long number && number > 0;
-    }
-
-    /** A key without which a present section is refused, because its zero breaks a rule. */
-    SettingKey required() {
-        return new SettingKey(
-                path, kind, fallback, Missing.ZERO, false, written, secret, badText, rules, applies, text);
-    }
-
-    SettingKey orZero() {
-        return new SettingKey(
-                path, kind, fallback, Missing.ZERO, zeroIsDefault, written, secret, badText, rules, applies, text);
-    }
-
-    /** In a section of ours it makes no difference whether the section or only the key is missing. */
-    SettingKey orDefault() {
-        return new SettingKey(
-                path, kind, fallback, Missing.DEFAULT, zeroIsDefault, written, secret, badText, rules, applies, text);
-    }
-
-    SettingKey zeroIsDefaultToo() {
-        return new SettingKey(path, kind, fallback, missing, true, written, secret, badText, rules, applies, text);
-    }
-
-    SettingKey unlessDefault() {
-        return new SettingKey(
-                path,
-                kind,
-                fallback,
-                missing,
-                zeroIsDefault,
-                Written.IF_NOT_DEFAULT,
-                secret,
-                badText,
-                rules,
-                applies,
-                text);
-    }
-
-    SettingKey neverWritten() {
-        return new SettingKey(
-                path, kind, fallback, missing, zeroIsDefault, Written.NEVER, secret, badText, rules, applies, text);
-    }
-
-    SettingKey hidden() {
-        return new SettingKey(
-                path, kind, fallback, missing, zeroIsDefault, written, true, badText, rules, applies, text);
-    }
-
-    SettingKey ifBad(BadText then) {
-        return new SettingKey(
-                path, kind, fallback, missing, zeroIsDefault, written, secret, then, rules, applies, text);
-    }
-
-    SettingKey applies(Applies when) {
-        return new SettingKey(
-                path, kind, fallback, missing, zeroIsDefault, written, secret, badText, rules, when, text);
-    }
-
-    SettingKey must(Predicate<Object> holds, String range, String message) {
-        List<Rule> more = new ArrayList<>(rules);
-        more.add(new Rule(holds, range, message));
-        return new SettingKey(
-                path,
-                kind,
-                fallback,
-                missing,
-                zeroIsDefault,
-                written,
-                secret,
-                badText,
-                List.copyOf(more),
-                applies,
-                text);
+        Object json = kind.toJson(value);
+        return json instanceof String text ? text : JsonTree.compact(json);
     }
 }

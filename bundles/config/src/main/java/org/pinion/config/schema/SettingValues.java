@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of one section by path, in the order of its keys. */
 public final class SettingValues {
+    /** The item of a list of trusted peers that trusts every peer. */
+    public static final String ANY_PEER = "*";
+
     private final Map<String, @Nullable Object> byPath = new LinkedHashMap<>();
 
     public @Nullable Object get(String path) {

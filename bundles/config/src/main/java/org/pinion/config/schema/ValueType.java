@@ -26,35 +26,60 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.GoDuration;
 
 /**
- * How a value stands in JSON. In memory: {@code String}, {@code Boolean}, {@code Long}, {@code BigDecimal},
+ * The type of a setting. In memory a value is a {@code String}, {@code Boolean}, {@code Long}, {@code BigDecimal},
  * {@code Duration}, {@code List}, {@code Map}.
  */
 public enum ValueType {
-    TEXT("a text", "text"),
-    BOOL("true or false", "true or false"),
-    INT("a whole number", "whole number"),
-    UINT("a whole number from 0", "whole number from 0"),
-    FLOAT("a number", "number"),
-    DURATION("a duration like 30s or 1h30m", "duration"),
-    ADDRESS("a multiaddress like /ip4/127.0.0.1/tcp/9094", "address"),
-    /** One text or a list of them. */
-    ADDRESSES("a multiaddress like /ip4/127.0.0.1/tcp/9094, or a list of them", "address or list"),
-    ADDRESS_LIST("a list of multiaddresses", "list of addresses"),
-    TEXT_LIST("a list of texts", "list of texts"),
-    NUMBER_LIST("a list of numbers", "list of numbers"),
-    TEXT_MAP("an object of texts", "object of texts"),
-    LIST_MAP("an object of lists of texts", "object of lists"),
-    OBJECT_LIST("a list of objects", "list of objects");
+    TEXT("string", "a string", "string"),
+    BOOL("boolean", "true or false", "true or false"),
+    INT("integer", "a whole number", "integer"),
+    UINT("unsigned", "a whole number from 0", "integer, 0 or more"),
+    FLOAT("number", "a number", "number"),
+    DURATION("duration", "a duration like 30s or 1h30m", "duration"),
+    ADDRESS("multiaddr", "a multiaddress like /ip4/127.0.0.1/tcp/9094", "multiaddress"),
+    /** One multiaddress, or a list of them. */
+    ADDRESSES("multiaddrs", "a multiaddress like /ip4/127.0.0.1/tcp/9094, or a list of them", "multiaddress or list"),
+    ADDRESS_LIST("multiaddr_list", "a list of multiaddresses", "list of multiaddresses"),
+    TEXT_LIST("string_list", "a list of strings", "list of strings"),
+    NUMBER_LIST("number_list", "a list of numbers", "list of numbers"),
+    TEXT_MAP("string_map", "an object of strings", "object of strings"),
+    LIST_MAP("string_list_map", "an object of lists of strings", "object of lists of strings"),
+    OBJECT_LIST("object_list", "a list of objects", "list of objects");
 
+    private final String schemaName;
     private final String words;
     private final String shortWords;
 
-    ValueType(String words, String shortWords) {
+    ValueType(String schemaName, String words, String shortWords) {
+        this.schemaName = schemaName;
         this.words = words;
         this.shortWords = shortWords;
     }
 
-    /** The same for tables. */
+    static Map<String, ValueType> bySchemaName() {
+        Map<String, ValueType> all = new LinkedHashMap<>();
+        for (ValueType type : values()) {
+            all.put(type.schemaName, type);
+        }
+        return all;
+    }
+
+    /** Returns the value of {@code type} in a schema. */
+    String schemaName() {
+        return schemaName;
+    }
+
+    /** Returns whether values can be compared with a limit. */
+    boolean isOrdered() {
+        return this == INT || this == UINT || this == FLOAT || this == DURATION;
+    }
+
+    /** Returns whether a value is a string or a list of strings in memory. */
+    boolean holdsTexts() {
+        return this == TEXT || this == ADDRESS || this == ADDRESSES || this == ADDRESS_LIST || this == TEXT_LIST;
+    }
+
+    /** Returns the name of the type in tables. */
     public String shortWords() {
         return shortWords;
     }
@@ -70,7 +95,7 @@ public enum ValueType {
             case ADDRESSES, ADDRESS_LIST ->
                 "multiaddresses with commas and no blanks between them, like"
                         + " /ip4/0.0.0.0/tcp/9094,/ip6/::/tcp/9094";
-            case TEXT_LIST -> "texts with commas and no blanks between them, like one,two";
+            case TEXT_LIST -> "strings with commas and no blanks between them, like one,two";
             case NUMBER_LIST -> "numbers with commas between them, like 1,2.5";
             case TEXT_MAP -> "pairs with commas between them, like name:value,other:value";
             case LIST_MAP -> "pairs with commas between them and one value each, like Name:value,Other:value";

@@ -12,8 +12,8 @@
  * limitations under the License.
  */
 /**
- * The sections and keys of service.json with their types, defaults and rules, and the readers that validate against
- * them.
+ * The schema format in which bundles declare their sections of service.json, and the readers that validate a section and its
+ * environment variables against it.
  */
 @NullMarked
 package org.pinion.config.schema;

@@ -14,48 +14,24 @@
 package org.pinion.config.view;
 
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.load.ConfigRevision;
-import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 
-/** The keys that should have one value on all peers of a cluster. */
+/** Collects the settings that should be the same on all peers of a cluster: the keys that a schema marks as shared. */
 public final class ClusterWideSettings {
-    /** By section. */
-    private static final Map<String, List<String>> KEYS = Map.of(
-            "cluster",
-            List.of(
-                    "replication_factor_min",
-                    "replication_factor_max",
-                    "monitor_ping_interval",
-                    "state_sync_interval",
-                    "pin_only_on_trusted_peers",
-                    "pin_only_on_untrusted_peers",
-                    "disable_repinning"),
-            "consensus.crdt",
-            List.of("cluster_name", "trusted_peers", "peerset_metric"),
-            "consensus.raft",
-            List.of("heartbeat_timeout", "election_timeout", "network_timeout"),
-            "allocator.balanced",
-            List.of("allocate_by"),
-            "informer.disk",
-            List.of("metric_type"),
-            "informer.pinqueue",
-            List.of("weight_bucket_size"));
-
     private ClusterWideSettings() {}
 
-    /** How they are in a configuration that runs: as JSON, and which components of those types there are. */
+    /** Returns their running values as JSON, with the names of the consensus and of the informers that have a schema. */
     public static SortedMap<String, String> of(ConfigRevision running) {
         SortedMap<String, String> shared = new TreeMap<>();
         TreeSet<String> informers = new TreeSet<>();
-        for (Section section : Schema.sections()) {
+        for (Section section : running.loaded().schema().sections()) {
             if (!running.runs(section.label())) {
                 continue;
             }
@@ -66,11 +42,12 @@ public final class ClusterWideSettings {
                 informers.add(section.name());
             }
             SettingValues values = running.loaded().values(section.label());
-            for (String path : KEYS.getOrDefault(section.label(), List.of())) {
-                SettingKey key = section.key(path).orElseThrow();
-                shared.put(
-                        section.label() + "." + path,
-                        JsonTree.compact(key.kind().toJson(values.get(path))));
+            for (SettingKey key : section.keys()) {
+                if (key.shared()) {
+                    shared.put(
+                            section.label() + "." + key.path(),
+                            JsonTree.compact(key.kind().toJson(values.get(key.path()))));
+                }
             }
         }
         shared.put("informer", JsonTree.compact(List.copyOf(informers)));

@@ -21,14 +21,14 @@ import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.LoadedConfig;
-import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.config.schema.ValueType;
 import org.pinion.spi.config.ConfigFiles.Setting;
 
-/** Every value that counts, and who says so. */
+/** Lists the effective value of every setting with its source: the default, a file or an environment variable. */
 public final class EffectiveSettings {
     private static final String DEFAULT = "default";
 
@@ -41,14 +41,17 @@ public final class EffectiveSettings {
         file = ConfigDocument.copyOf(loaded.json());
     }
 
-    /** Of the sections that a start with this selection uses, in the order of their type. */
+    /** Returns the settings of the sections that a start with this selection uses, ordered by type. */
     public static List<Setting> of(LoadedConfig loaded, ComponentSelection selection) {
         EffectiveSettings all = new EffectiveSettings(loaded);
         if (!loaded.isRead()) {
             return List.of();
         }
-        for (Section section : Schema.sections()) {
-            if (section.equals(Schema.CLUSTER) || selection.active().containsKey(section.pid())) {
+        for (Section section : loaded.schema().sections()) {
+            // Several datastore sections share one PID.
+            ActiveSection active = selection.active().get(section.pid());
+            if (section.label().equals("cluster")
+                    || (active != null && active.label().equals(section.label()))) {
                 all.add(section);
             }
         }
@@ -77,10 +80,10 @@ public final class EffectiveSettings {
 
     private String from(Section section, SettingKey key) {
         String variable = loaded.variable(section, key);
-        return !variable.isEmpty() ? variable : stands(section, key) ? loaded.origin() : DEFAULT;
+        return !variable.isEmpty() ? variable : isInFile(section, key) ? loaded.origin() : DEFAULT;
     }
 
-    private boolean stands(Section section, SettingKey key) {
+    private boolean isInFile(Section section, SettingKey key) {
         Object at = file.section(section.label());
         for (String name : key.path().split("\\.")) {
             at = at instanceof Map<?, ?> map ? value(map, name) : null;

@@ -31,7 +31,7 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.LoadedConfig;
-import org.pinion.config.schema.ConsensusSections;
+import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingValues;
@@ -52,6 +52,7 @@ import org.pinion.spi.config.FollowerTemplate;
 public final class FollowerTemplateBuilder {
     private static final String CLUSTER = "cluster";
     private static final String CRDT = "consensus.crdt";
+    private static final String TAGS = "informer.tags";
     private static final String ONLY_TRUSTED = "pin_only_on_trusted_peers";
 
     /** The keys that followers take from the cluster, by section, in the order of the file. */
@@ -74,14 +75,16 @@ public final class FollowerTemplateBuilder {
             Map.entry("informer.disk", List.of("metric_ttl", "metric_type")),
             Map.entry("informer.numpin", List.of("metric_ttl")),
             Map.entry("informer.pinqueue", List.of("metric_ttl", "weight_bucket_size")),
-            Map.entry("informer.tags", List.of("metric_ttl")));
+            Map.entry(TAGS, List.of("metric_ttl")));
 
     private final ConfigRevision running;
     private final LoadedConfig loaded;
+    private final Schema schema;
 
     public FollowerTemplateBuilder(ConfigRevision running) {
         this.running = running;
         this.loaded = running.loaded();
+        this.schema = loaded.schema();
     }
 
     /** As {@link org.pinion.spi.config.FollowerTemplates#create}. */
@@ -110,7 +113,7 @@ public final class FollowerTemplateBuilder {
                     "only a cluster with crdt consensus can be followed; under raft every peer that has the secret may write");
         }
         List<String> listed = loaded.values(CRDT).texts("trusted_peers");
-        if (listed.contains(ConsensusSections.ANYONE)) {
+        if (listed.contains(SettingValues.ANY_PEER)) {
             throw trustsEverybody(self);
         }
         Set<PeerId> trusted = new LinkedHashSet<>();
@@ -207,7 +210,10 @@ public final class FollowerTemplateBuilder {
     }
 
     private void warnOfThirdPartyComponents(List<String> warnings) {
-        loaded.unknown().keySet().stream()
+        running.selection().active().values().stream()
+                .map(ActiveSection::label)
+                .filter(label ->
+                        COPIED.stream().noneMatch(copied -> copied.getKey().equals(label)))
                 .filter(label -> label.startsWith("informer.") || label.startsWith("allocator."))
                 .forEach(label -> warnings.add("the third-party component " + label
                         + " is not in the template; add it if your followers have its bundle"));
@@ -217,8 +223,8 @@ public final class FollowerTemplateBuilder {
         Map<String, SettingValues> sections = new LinkedHashMap<>();
         for (Map.Entry<String, List<String>> copied : COPIED) {
             String label = copied.getKey();
-            if (running.runs(label)) {
-                SettingValues values = Schema.get(label).defaults();
+            if (running.runs(label) && schema.find(label).isPresent()) {
+                SettingValues values = schema.get(label).defaults();
                 copied.getValue()
                         .forEach(path -> values.set(path, loaded.values(label).get(path)));
                 sections.put(label, values);
@@ -231,15 +237,18 @@ public final class FollowerTemplateBuilder {
         cluster.set(ONLY_TRUSTED, true);
         Objects.requireNonNull(sections.get(CRDT))
                 .set("trusted_peers", trusted.stream().map(PeerId::toString).toList());
-        // A peer needs one informer, and this one needs nothing else.
-        if (running.runs("informer.tags")
-                || sections.keySet().stream().noneMatch(label -> label.startsWith("informer."))) {
-            sections.computeIfAbsent("informer.tags", label -> Schema.get(label).defaults())
-                    .set("tags", tags());
-        }
+        // A peer needs one informer, and the tags informer needs nothing else.
+        boolean hasTags =
+                running.runs(TAGS) || sections.keySet().stream().noneMatch(label -> label.startsWith("informer."));
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         sections.forEach(
-                (label, values) -> Section.put(json, label, Schema.get(label).toJson(values, false)));
+                (label, values) -> Section.put(json, label, schema.get(label).toJson(values, false)));
+        if (hasTags) {
+            if (!sections.containsKey(TAGS)) {
+                Section.put(json, TAGS + ".metric_ttl", "30s");
+            }
+            Section.put(json, TAGS + ".tags", tags());
+        }
         json.put("datastore", Map.of("pebble", Map.of()));
         return JsonTree.pretty(json, 2);
     }

@@ -33,7 +33,7 @@ import org.pinion.config.schema.ValueType;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** What a configuration looks like to people: every value that counts, nothing secret. */
+/** Renders the running configuration with all effective values and without secrets. */
 public final class RedactedConfig {
     static final String HIDDEN = "***";
     private static final Pattern SECRET =
@@ -48,9 +48,11 @@ public final class RedactedConfig {
     /** A section, a type, or everything. */
     public String text(String section) {
         ConfigDocument shown = running.document().copy();
-        for (Section known : Schema.sections()) {
+        for (Section known : running.loaded().schema().sections()) {
             if (running.runs(known.label())) {
                 complete(shown, known);
+            } else if (shown.section(known.label()) != null) {
+                hideSecrets(shown, known);
             }
         }
         Object found = section.isEmpty() ? shown.json() : shown.section(section);
@@ -60,6 +62,15 @@ public final class RedactedConfig {
                     "no section " + section + " in " + running.loaded().origin() + "; there are " + labels(shown));
         }
         return JsonTree.pretty(masked(found), 2);
+    }
+
+    private void hideSecrets(ConfigDocument shown, Section section) {
+        SettingValues values = running.wanted(section.label());
+        for (SettingKey key : section.keys()) {
+            if (key.secret() && !ValueType.isZero(values.get(key.path()))) {
+                shown.set(section.label(), key.path(), HIDDEN);
+            }
+        }
     }
 
     private void complete(ConfigDocument shown, Section section) {
@@ -76,7 +87,7 @@ public final class RedactedConfig {
         }
     }
 
-    /** Sections that do not run, and those of other people, are shown as they stand, but for what looks secret. */
+    /** Hides the values of keys whose names suggest a secret, which is all that protects sections without a schema. */
     static @Nullable Object masked(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<String, @Nullable Object> copy = new LinkedHashMap<>();
@@ -112,7 +123,7 @@ public final class RedactedConfig {
     /** Every key that can be set. */
     public List<String> keys() {
         TreeSet<String> keys = new TreeSet<>();
-        for (Section section : Schema.sections()) {
+        for (Section section : running.loaded().schema().sections()) {
             if (running.runs(section.label()) || Schema.MANY.contains(section.type())) {
                 section.keys().stream()
                         .filter(key -> key.written() != Written.NEVER)

@@ -68,7 +68,7 @@ class IdentityFileTest {
             value = {
                 "{|line 1",
                 "{}|error decoding cluster ID",
-                "{\"id\":7}|id is a number, must be a text",
+                "{\"id\":7}|id is a number, must be a string",
                 "{\"id\":\"x\",\"private_key\":\"\"}|error decoding cluster ID",
                 "{\"id\":\"12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU\"}|no identity private_key set",
                 "{\"id\":\"12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU\",\"private_key\":\"*\"}|error decoding private_key",

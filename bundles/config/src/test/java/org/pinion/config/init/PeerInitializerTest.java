@@ -91,8 +91,7 @@ class PeerInitializerTest {
         Object written = ((Map<?, ?>)
                         Objects.requireNonNull(JsonTree.parseObject(service()).get("datastore")))
                 .get(store);
-        Object expected = JsonTree.parseObject(golden("/org/pinion/config/schema/datastores.json"))
-                .get(store);
+        Object expected = JsonTree.parseObject(golden("datastores.json")).get(store);
         assertThat(JsonTree.pretty(written, 2)).isEqualTo(JsonTree.pretty(expected, 2));
     }
 
@@ -335,7 +334,7 @@ class PeerInitializerTest {
         "CLUSTER_RESTAPI_BASICAUTHCREDENTIALS, '{\"admin\":\"x\"}', 'must be pairs with commas between them, like"
                 + " name:value'",
         "CLUSTER_RESTAPI_HEADERS, '{\"A\":[\"x\"]}', 'one value each, like Name:value'",
-        "CLUSTER_CRDT_TRUSTEDPEERS, '[\"*\"]', 'must be texts with commas and no blanks between them'",
+        "CLUSTER_CRDT_TRUSTEDPEERS, '[\"*\"]', 'must be strings with commas and no blanks between them'",
         "CLUSTER_LISTENMULTIADDRESS, '[\"/ip4/0.0.0.0/tcp/1\"]', 'must be multiaddresses with commas'",
         "CLUSTER_RESTAPI_BASICAUTHCREDENTIALS, '', should be null or have at least one entry",
         "CLUSTER_RESTAPI_MAXHEADERBYTES, '', converting '' to type int"

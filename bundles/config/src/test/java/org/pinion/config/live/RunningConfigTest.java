@@ -82,7 +82,6 @@ class RunningConfigTest {
         RunningConfig running = new RunningConfig(
                 first,
                 flags,
-                environment,
                 new RunningConfig.Ends(
                         new SectionPublisher(framework.admin(), secrets, events), offered::add, new FakePresence()),
                 events);

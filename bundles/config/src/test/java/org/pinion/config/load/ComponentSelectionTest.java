@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.config.PeerDir;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.config.schema.Schema;
 
 class ComponentSelectionTest {
     private static final String PEER = "12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU";
@@ -333,19 +332,5 @@ class ComponentSelectionTest {
         Files.writeString(dir.resolve("peerstore"), "/ip4/1.2.3.4/tcp/9096/p2p/" + PEER + "\n");
         assertThat(peer.read(start).faults()).isEmpty();
         assertThat(peer.read(start).notes()).anyMatch(note -> note.startsWith("NOTICE: " + dir.resolve("pebble")));
-    }
-
-    @Test
-    void theTableOfSectionsIsTrue() throws Exception {
-        Path table = Path.of(System.getProperty("pinion.root"), "etc", "build", "sections.csv");
-        TreeMap<String, String> expected = new TreeMap<>();
-        Schema.sections().forEach(section -> expected.put(section.label(), section.pid()));
-
-        TreeMap<String, String> rows = new TreeMap<>();
-        Files.readAllLines(table).stream()
-                .skip(1)
-                .map(line -> line.split(","))
-                .forEach(row -> rows.put(row[0], row[1]));
-        assertThat(rows).isEqualTo(expected);
     }
 }

@@ -18,24 +18,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Looks at the files that the section of an API names, so that the API can open them later. */
-final class ApiFileChecks {
+/** Checks the files that a section names, so that its component can open them later. */
+final class FileChecks {
     private static final int MAX_BYTES = 1 << 20;
 
-    private ApiFileChecks() {}
+    private FileChecks() {}
 
-    /** Both files are there, and look like what they have to be; the API tells whether they fit together. */
-    static void checkTls(SettingValues values, Path folder, Section.Complaints out) {
-        if (values.text("ssl_cert_file").isEmpty()
-                && values.text("ssl_key_file").isEmpty()) {
+    /** Both files must exist and have the right PEM markers. The component checks whether the key fits the certificate. */
+    static void tls(String certificate, String key, SettingValues values, Path folder, Section.Violations out) {
+        if (values.text(certificate).isEmpty() && values.text(key).isEmpty()) {
             return;
         }
-        checkPem("ssl_cert_file", "-----BEGIN CERTIFICATE-----", "a certificate", values, folder, out);
-        checkPem("ssl_key_file", "PRIVATE KEY-----", "a private key", values, folder, out);
+        checkPem(certificate, "-----BEGIN CERTIFICATE-----", "a certificate", values, folder, out);
+        checkPem(key, "PRIVATE KEY-----", "a private key", values, folder, out);
     }
 
     private static void checkPem(
-            String path, String mark, String content, SettingValues values, Path folder, Section.Complaints out) {
+            String path, String mark, String content, SettingValues values, Path folder, Section.Violations out) {
         Path file = folder.resolve(values.text(path));
         if (values.text(path).isEmpty()) {
             out.add(path, "given together with the other one", "error loading TLS certificate/key: no " + path);
@@ -51,7 +50,7 @@ final class ApiFileChecks {
 
     private static boolean has(Path file, String wanted) {
         try {
-            // marks of other encodings are zeros between the letters here
+            // UTF-16 files have a zero byte beside each letter.
             String text = Files.size(file) > MAX_BYTES ? "" : Files.readString(file, StandardCharsets.ISO_8859_1);
             return text.replace("\0", "").contains(wanted);
         } catch (IOException e) {
@@ -59,8 +58,8 @@ final class ApiFileChecks {
         }
     }
 
-    /** The file can be written, or made. */
-    static void checkLog(String path, SettingValues values, Path folder, Section.Complaints out) {
+    /** The file must be writable, or its folder if it does not exist. */
+    static void writable(String path, SettingValues values, Path folder, Section.Violations out) {
         if (values.text(path).isEmpty()) {
             return;
         }
