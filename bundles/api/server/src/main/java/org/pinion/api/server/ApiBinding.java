@@ -27,10 +27,10 @@ import org.pinion.ipld.multiformats.Multiaddr;
  * @param own null if the API only shares addresses
  * @param guest the handler at the shared addresses; null if there are none
  */
-record ApiBinding(@Nullable ApiServer own, @Nullable ApiHandler guest, List<GuestRegistration> stays)
+record ApiBinding(@Nullable ApiServer own, @Nullable ApiHandler guest, List<GuestRegistration> registrations)
         implements RunningServer {
     ApiBinding {
-        stays = List.copyOf(stays);
+        registrations = List.copyOf(registrations);
     }
 
     /** The servers whose sockets the API's next binding may take over: its own, and shared ones that are leaving. */
@@ -39,7 +39,7 @@ record ApiBinding(@Nullable ApiServer own, @Nullable ApiHandler guest, List<Gues
         if (own != null) {
             left.add(own);
         }
-        stays.stream()
+        registrations.stream()
                 .map(GuestRegistration::server)
                 .filter(ApiServer::isLeaving)
                 .forEach(left::add);
@@ -50,25 +50,27 @@ record ApiBinding(@Nullable ApiServer own, @Nullable ApiHandler guest, List<Gues
     boolean hasConflict() {
         ApiHandler api = guest;
         return api != null
-                && stays.stream()
-                        .anyMatch(
-                                stay -> stay.server().conflict(api, stay.guest().addresses()) != null);
+                && registrations.stream()
+                        .anyMatch(registration -> registration
+                                        .server()
+                                        .conflict(api, registration.guest().addresses())
+                                != null);
     }
 
     @Override
     public List<Multiaddr> addresses() {
         List<Multiaddr> all = new ArrayList<>(own == null ? List.of() : own.addresses());
-        stays.stream()
-                .filter(stay -> !stay.server().isLeaving())
-                .forEach(stay -> all.addAll(stay.guest().addresses()));
+        registrations.stream()
+                .filter(registration -> !registration.server().isLeaving())
+                .forEach(registration -> all.addAll(registration.guest().addresses()));
         return all;
     }
 
     @Override
     public CompletableFuture<Void> drain() {
-        stays.forEach(GuestRegistration::close);
+        registrations.forEach(GuestRegistration::close);
         // A leaving server still routes its open connections to the guest, which must not refuse them yet.
-        CompletableFuture<?>[] leaving = stays.stream()
+        CompletableFuture<?>[] leaving = registrations.stream()
                 .map(GuestRegistration::server)
                 .filter(ApiServer::isLeaving)
                 .map(ApiServer::guestsStopped)
@@ -81,7 +83,7 @@ record ApiBinding(@Nullable ApiServer own, @Nullable ApiHandler guest, List<Gues
 
     @Override
     public void close() {
-        stays.forEach(GuestRegistration::close);
+        registrations.forEach(GuestRegistration::close);
         if (guest != null) {
             guest.stop();
             guest.requestLog().close();

@@ -245,8 +245,8 @@ public final class ApiServer implements RunningServer {
 
     /** Returns why another API cannot share addresses of this server, or null if it can. */
     @Nullable
-    String conflict(ApiHandler coming, List<Multiaddr> addresses) {
-        return handler.conflict(coming, addresses);
+    String conflict(ApiHandler candidate, List<Multiaddr> addresses) {
+        return handler.conflict(candidate, addresses);
     }
 
     /** The APIs that share addresses of this server. */

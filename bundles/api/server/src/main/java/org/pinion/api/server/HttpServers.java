@@ -58,7 +58,7 @@ public final class HttpServers implements ProblemSource {
     /** The bindings of the APIs that are served; guarded by the lock of {@code servers}. */
     private final Map<HttpApi, ApiBinding> bindings = new IdentityHashMap<>();
 
-    private final StoppedApis absent = new StoppedApis();
+    private final StoppedApis stoppedApis = new StoppedApis();
 
     /** Notified of every request. */
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
@@ -92,7 +92,7 @@ public final class HttpServers implements ProblemSource {
 
     /** Binds an API; called under the lock of {@code servers}. */
     private ServerRegistry.Opened opened(HttpApi api, @Nullable RunningServer before) throws IOException {
-        ApiBinding old = before instanceof ApiBinding place ? place : null;
+        ApiBinding old = before instanceof ApiBinding binding ? binding : null;
         List<Multiaddr> alone = new ArrayList<>(api.settings().listen());
         Map<ApiServer, List<Multiaddr>> hosts = hosts(api, alone);
         hosts.values().forEach(alone::removeAll);
@@ -111,13 +111,13 @@ public final class HttpServers implements ProblemSource {
             }
             throw e;
         }
-        List<GuestRegistration> stays = new ArrayList<>();
+        List<GuestRegistration> registrations = new ArrayList<>();
         if (guest != null) {
-            hosts.forEach((host, addresses) -> stays.add(host.addGuest(guest, addresses)));
+            hosts.forEach((host, addresses) -> registrations.add(host.addGuest(guest, addresses)));
         }
-        ApiBinding next = new ApiBinding(own == null ? null : own.server, guest, stays);
+        ApiBinding next = new ApiBinding(own == null ? null : own.server, guest, registrations);
         bindings.put(api, next);
-        absent.started(api.name());
+        stoppedApis.started(api.name());
         if (old != null) {
             moveGuests(old);
         }
@@ -125,14 +125,14 @@ public final class HttpServers implements ProblemSource {
     }
 
     private ApiHandler handler(HttpApi api) throws IOException {
-        return new ApiHandler(api, clock, () -> listeners, absent);
+        return new ApiHandler(api, clock, () -> listeners, stoppedApis);
     }
 
     /** Returns the servers of other APIs that listen at some of the addresses, each with those addresses. */
     private Map<ApiServer, List<Multiaddr>> hosts(HttpApi api, List<Multiaddr> listen) {
         Map<ApiServer, List<Multiaddr>> hosts = new LinkedHashMap<>();
-        bindings.forEach((other, place) -> {
-            ApiServer server = place.own();
+        bindings.forEach((other, binding) -> {
+            ApiServer server = binding.own();
             if (server != null && !other.equals(api)) {
                 List<Multiaddr> same = new ArrayList<>(server.addresses());
                 same.retainAll(listen);
@@ -146,9 +146,9 @@ public final class HttpServers implements ProblemSource {
 
     private static void requireNoConflict(ApiHandler guest, Map<ApiServer, List<Multiaddr>> hosts) throws IOException {
         for (Map.Entry<ApiServer, List<Multiaddr>> host : hosts.entrySet()) {
-            String obstacle = host.getKey().conflict(guest, host.getValue());
-            if (obstacle != null) {
-                throw new IOException("listen " + host.getValue().get(0) + ": " + obstacle);
+            String conflict = host.getKey().conflict(guest, host.getValue());
+            if (conflict != null) {
+                throw new IOException("listen " + host.getValue().get(0) + ": " + conflict);
             }
         }
     }
@@ -209,10 +209,10 @@ public final class HttpServers implements ProblemSource {
     /** Closes an API's listeners. Open streams end with an error trailer. */
     public void removeApi(HttpApi api) {
         synchronized (servers) {
-            ApiBinding place = bindings.remove(api);
-            if (place != null) {
-                absent.stopped(api, place.addresses());
-                moveGuests(place);
+            ApiBinding binding = bindings.remove(api);
+            if (binding != null) {
+                stoppedApis.stopped(api, binding.addresses());
+                moveGuests(binding);
             }
             servers.close(api);
             servers.retry();

@@ -319,8 +319,7 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<byte[]> getBlock(Cid cid) {
-        return repos.call(storage -> network.fetch(cid, storage.blocks(), settings.pinTimeout(), readers))
-                .toCompletableFuture();
+        return repos.call(storage -> reader(storage).fetch(cid, readers)).toCompletableFuture();
     }
 
     @Override
@@ -389,8 +388,11 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Cid> resolve(String path) {
-        return read(storage ->
-                PathResolver.resolve(path, new NetworkReader(storage.blocks(), network, settings.pinTimeout())));
+        return read(storage -> PathResolver.resolve(path, reader(storage)));
+    }
+
+    private NetworkReader reader(NodeRepo storage) {
+        return new NetworkReader(storage.blocks(), network, settings.pinTimeout());
     }
 
     /** Waits for the datastore without occupying one of the few reader threads. */

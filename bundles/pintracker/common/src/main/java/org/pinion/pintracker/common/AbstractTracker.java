@@ -200,8 +200,8 @@ public abstract class AbstractTracker
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE,
             unbind = "removeListener")
-    public final void addListener(StatusListener came) {
-        listeners.add(came);
+    public final void addListener(StatusListener listener) {
+        listeners.add(listener);
     }
 
     /** Binds a listener for operations on the IPFS node. */
@@ -210,18 +210,18 @@ public abstract class AbstractTracker
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE,
             unbind = "removeOperationListener")
-    public final void addOperationListener(OperationListener came) {
-        engine.observer().add(came);
+    public final void addOperationListener(OperationListener listener) {
+        engine.observer().add(listener);
     }
 
     /** Unbinds a listener for operations on the IPFS node. */
-    public final void removeOperationListener(OperationListener gone) {
-        engine.observer().remove(gone);
+    public final void removeOperationListener(OperationListener listener) {
+        engine.observer().remove(listener);
     }
 
     /** Unbinds a listener for status changes. */
-    public final void removeListener(StatusListener gone) {
-        listeners.remove(gone);
+    public final void removeListener(StatusListener listener) {
+        listeners.remove(listener);
     }
 
     private void nodeChanged() {
@@ -235,11 +235,11 @@ public abstract class AbstractTracker
     /** Loads the rows that a predecessor stored. */
     private void storeChanged() {
         engine.inLane(() -> {
-            Datastore there = store.now();
-            if (!Objects.equals(there, known)) {
-                known = there;
-                if (there != null) {
-                    load(there, null);
+            Datastore current = store.now();
+            if (!Objects.equals(current, known)) {
+                known = current;
+                if (current != null) {
+                    load(current, null);
                     engine.retention().load();
                 }
             }
@@ -375,7 +375,7 @@ public abstract class AbstractTracker
     private <T> CompletionStage<T> read(Supplier<CompletionStage<T>> task) {
         return engine.changesProcessed()
                 .thenCompose(
-                        told -> state.call(pins -> rows.isReadable() ? task.get() : store.call(there -> task.get())));
+                        told -> state.call(pins -> rows.isReadable() ? task.get() : store.call(current -> task.get())));
     }
 
     @Override

@@ -90,15 +90,15 @@ final class PinsetCatchUp {
             AbstractTracker.LostRow missing,
             Runnable retry) {}
 
-    PinsetCatchUp(Dependencies means) {
-        log = LoggerFactory.getLogger("org.pinion." + means.name);
-        clock = means.clock;
-        workers = means.workers;
-        engine = means.engine;
-        rows = means.rows;
-        self = means.self;
-        missing = means.missing;
-        retry = means.retry;
+    PinsetCatchUp(Dependencies dependencies) {
+        log = LoggerFactory.getLogger("org.pinion." + dependencies.name);
+        clock = dependencies.clock;
+        workers = dependencies.workers;
+        engine = dependencies.engine;
+        rows = dependencies.rows;
+        self = dependencies.self;
+        missing = dependencies.missing;
+        retry = dependencies.retry;
     }
 
     /** Whether CIDs that have not been processed yet will be queued. */

@@ -41,7 +41,7 @@ final class Reconciler {
     private final PinState state;
     private final TrackRows rows;
     private final IpfsConnector ipfs;
-    private final PinAssignment duty;
+    private final PinAssignment assignment;
     private final AbstractTracker.LostRow missing;
 
     /**
@@ -71,12 +71,16 @@ final class Reconciler {
     record Found(List<Correction> corrections, @Nullable Cid last) {}
 
     Reconciler(
-            PinState state, TrackRows rows, IpfsConnector ipfs, PinAssignment duty, AbstractTracker.LostRow missing) {
+            PinState state,
+            TrackRows rows,
+            IpfsConnector ipfs,
+            PinAssignment assignment,
+            AbstractTracker.LostRow missing) {
         this.state = state;
         this.missing = missing;
         this.rows = rows;
         this.ipfs = ipfs;
-        this.duty = duty;
+        this.assignment = assignment;
     }
 
     /**
@@ -121,7 +125,7 @@ final class Reconciler {
                         mark != null && isMarked ? IpfsPinStatus.ofNumber(mark.ipfsStatus()) : IpfsPinStatus.UNPINNED;
                 Correction correction = changedSince(tracked, marked.startMillis)
                         ? null
-                        : correct(tracked, held, duty, missing, marked.startMillis);
+                        : correct(tracked, held, assignment, missing, marked.startMillis);
                 if (correction != null) {
                     found.add(correction);
                 }
@@ -140,7 +144,11 @@ final class Reconciler {
      * @param held the pin status on the node
      */
     static @Nullable Correction correct(
-            Tracked tracked, IpfsPinStatus held, PinAssignment duty, AbstractTracker.LostRow missing, long nowMillis) {
+            Tracked tracked,
+            IpfsPinStatus held,
+            PinAssignment assignment,
+            AbstractTracker.LostRow missing,
+            long nowMillis) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
         if (pin == null) {
@@ -151,7 +159,7 @@ final class Reconciler {
         if (pin.type() == PinType.META) {
             return null;
         }
-        if (duty.isElsewhere(pin)) {
+        if (assignment.isElsewhere(pin)) {
             boolean adopt = row == null && isHeld(held);
             return adopt ? new Correction(tracked.cid(), null, TrackRow.pinned(nowMillis)) : null;
         }

@@ -64,14 +64,14 @@ final class StatusReader {
             Supplier<PinState> pins,
             Supplier<@Nullable IpfsConnector> ipfs) {}
 
-    StatusReader(Dependencies means) {
-        clock = means.clock;
-        engine = means.engine;
-        catchUp = means.catchUp;
-        rows = means.rows;
-        self = means.self;
-        pins = means.pins;
-        ipfs = means.ipfs;
+    StatusReader(Dependencies dependencies) {
+        clock = dependencies.clock;
+        engine = dependencies.engine;
+        catchUp = dependencies.catchUp;
+        rows = dependencies.rows;
+        self = dependencies.self;
+        pins = dependencies.pins;
+        ipfs = dependencies.ipfs;
     }
 
     /** Returns the recorded status of one CID. */

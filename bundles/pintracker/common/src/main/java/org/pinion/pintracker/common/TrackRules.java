@@ -40,7 +40,7 @@ final class TrackRules {
     }
 
     /** Returns the operation that a CID needs, given that none is queued or running. */
-    static Todo todo(Tracked tracked, PinAssignment duty) {
+    static Todo todo(Tracked tracked, PinAssignment assignment) {
         Pin pin = tracked.pin();
         TrackRow row = tracked.row();
         if (pin == null) {
@@ -49,7 +49,7 @@ final class TrackRules {
         if (pin.type() == PinType.META) {
             return Todo.NOTHING;
         }
-        if (duty.isElsewhere(pin)) {
+        if (assignment.isElsewhere(pin)) {
             return row == null ? Todo.NOTHING : Todo.UNPIN_REMOTE;
         }
         return row == null || row.phase() != TrackRow.Phase.PINNED ? Todo.PIN : Todo.NOTHING;
@@ -61,7 +61,7 @@ final class TrackRules {
      * @param catchingUp whether unprocessed CIDs are about to be queued
      */
     static Status status(
-            Tracked tracked, @Nullable TrackerOperation operation, PinAssignment duty, boolean catchingUp) {
+            Tracked tracked, @Nullable TrackerOperation operation, PinAssignment assignment, boolean catchingUp) {
         Pin pin = tracked.pin();
         if (operation != null) {
             return new Status(
@@ -81,7 +81,7 @@ final class TrackRules {
         if (pin.type() == PinType.META) {
             return new Status(TrackerStatus.SHARDED, created, "", 0, false);
         }
-        if (duty.isElsewhere(pin)) {
+        if (assignment.isElsewhere(pin)) {
             return new Status(TrackerStatus.REMOTE, created, "", 0, false);
         }
         if (row == null || row.phase() == TrackRow.Phase.UNPIN_ERROR) {

@@ -94,7 +94,7 @@ final class TrackerEngine {
      *
      * @param name the tracker's name in threads and logs, for example {@code pintracker.map}
      * @param rows the tracker's rows
-     * @param duty decides which pins this peer must hold
+     * @param assignment decides which pins this peer must hold
      * @param state the pin set
      * @param ipfs the IPFS node
      * @param store the datastore
@@ -106,7 +106,7 @@ final class TrackerEngine {
     record Dependencies(
             String name,
             TrackRows rows,
-            PinAssignment duty,
+            PinAssignment assignment,
             Part<PinState> state,
             Part<IpfsConnector> ipfs,
             Part<Datastore> store,
@@ -115,32 +115,33 @@ final class TrackerEngine {
             Runnable workLeft,
             StatusListener listener) {}
 
-    TrackerEngine(Executors executors, TrackerSettings settings, Dependencies means) {
-        log = LoggerFactory.getLogger("org.pinion." + means.name);
+    TrackerEngine(Executors executors, TrackerSettings settings, Dependencies dependencies) {
+        log = LoggerFactory.getLogger("org.pinion." + dependencies.name);
         problems = new QueueProblems(executors);
-        observer = new OperationObserver(executors, means.name);
-        lane = executors.lane(means.name, MAX_OTHERS + TrackerSettings.MOST_CONCURRENT_PINS + Unpinner.CONCURRENT);
+        observer = new OperationObserver(executors, dependencies.name);
+        lane = executors.lane(
+                dependencies.name, MAX_OTHERS + TrackerSettings.MOST_CONCURRENT_PINS + Unpinner.CONCURRENT);
         clock = executors.clock();
-        rows = means.rows;
-        assignment = means.duty;
-        workLeft = means.workLeft;
-        state = means.state;
-        ipfs = means.ipfs;
+        rows = dependencies.rows;
+        assignment = dependencies.assignment;
+        workLeft = dependencies.workLeft;
+        state = dependencies.state;
+        ipfs = dependencies.ipfs;
         PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new PinsetChangeQueue(
                 log,
                 lane,
-                (pin, gone) -> {
+                (pin, removed) -> {
                     throttle.changed(executors.nanoTime());
-                    take(pin, gone);
+                    take(pin, removed);
                 },
                 () -> {
                     if (!closing) {
-                        means.changesMissed.run();
+                        dependencies.changesMissed.run();
                     }
                 },
                 () -> throttle.isActive(executors.nanoTime()));
-        results = new ResultRecorder(log, rows, means.listener, intake::missed);
+        results = new ResultRecorder(log, rows, dependencies.listener, intake::missed);
         this.settings = settings;
         operations = new OperationTable(() -> this.settings.queueLimits());
         failures = new FailureLog(log, lane);
@@ -151,8 +152,8 @@ final class TrackerEngine {
                 executors::nanoTime,
                 assignment.self(),
                 state,
-                means.store,
-                means.replicas,
+                dependencies.store,
+                dependencies.replicas,
                 intake::processed,
                 this::release));
         unpinning = new Unpinner(new Unpinner.Dependencies(
@@ -160,7 +161,7 @@ final class TrackerEngine {
                 operations,
                 results,
                 rows,
-                means.store,
+                dependencies.store,
                 retention,
                 failures,
                 this::failed,
@@ -172,7 +173,7 @@ final class TrackerEngine {
                 clock,
                 assignment,
                 operations,
-                means.listener,
+                dependencies.listener,
                 () -> this.settings.concurrentPins(),
                 ipfs::now,
                 waited -> throttle.tryAcquire(waited, executors.nanoTime()),
@@ -281,12 +282,12 @@ final class TrackerEngine {
         lane.close();
     }
 
-    private void take(Pin pin, boolean gone) {
+    private void take(Pin pin, boolean removed) {
         if (closing || pin.type() == PinType.META) {
             return;
         }
         retention.forget(pin.cid());
-        if (gone) {
+        if (removed) {
             unpinning.removed(pin.cid(), null);
         } else if (assignment.isElsewhere(pin) && isUnknown(pin.cid())) {
             results.report(pin.cid(), TrackerStatus.REMOTE, 0); // nothing to undo
@@ -316,9 +317,9 @@ final class TrackerEngine {
         dispatch();
     }
 
-    private OperationTable.Outcome pinNow(Pin pin, @Nullable TrackRow row, boolean asked) {
+    private OperationTable.Outcome pinNow(Pin pin, @Nullable TrackRow row, boolean requested) {
         int attempts = row != null && row.phase() == TrackRow.Phase.PIN_ERROR ? row.attempts() : 0;
-        OperationTable.Outcome outcome = operations.pin(pin, attempts, asked, clock.instant());
+        OperationTable.Outcome outcome = operations.pin(pin, attempts, requested, clock.instant());
         if (outcome == OperationTable.Outcome.FULL) {
             failed(pin.cid(), row(TrackRow.Phase.PIN_ERROR, attempts, false, full("pin")));
         } else if (outcome == OperationTable.Outcome.QUEUED) {
@@ -371,13 +372,13 @@ final class TrackerEngine {
     /**
      * Queues the operation that a CID still needs; completes with whether there was one.
      *
-     * @param asked whether a user requested it, which gives it precedence over automatic retries
+     * @param requested whether a user requested it, which gives it precedence over automatic retries
      */
-    CompletableFuture<Boolean> retry(Cid cid, boolean asked) {
+    CompletableFuture<Boolean> retry(Cid cid, boolean requested) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         lane.execute(() -> {
             try {
-                boolean queued = retryNow(cid, asked);
+                boolean queued = retryNow(cid, requested);
                 dispatch();
                 done.complete(queued);
             } catch (RuntimeException e) {
@@ -405,7 +406,7 @@ final class TrackerEngine {
         });
     }
 
-    private boolean retryNow(Cid cid, boolean asked) {
+    private boolean retryNow(Cid cid, boolean requested) {
         PinState pins = state.get();
         if (operations.get(cid) != null) {
             return false;
@@ -414,16 +415,16 @@ final class TrackerEngine {
         TrackRow row = rows.get(cid);
         return switch (TrackRules.todo(new Tracked(cid, pin, row), assignment)) {
             case NOTHING -> false;
-            case PIN -> pin != null && pinAgain(pin, row, asked);
+            case PIN -> pin != null && pinAgain(pin, row, requested);
             // a pin that cannot be decoded is still in the pin set
             case UNPIN -> !pins.contains(cid) && unpinning.removed(cid, row);
             case UNPIN_REMOTE -> pin != null && unpinning.allocatedElsewhere(pin);
         };
     }
 
-    private boolean pinAgain(Pin pin, @Nullable TrackRow row, boolean asked) {
+    private boolean pinAgain(Pin pin, @Nullable TrackRow row, boolean requested) {
         boolean first = row == null || row.phase() == TrackRow.Phase.LOST;
-        OperationTable.Outcome outcome = pinNow(pin, row, asked || first);
+        OperationTable.Outcome outcome = pinNow(pin, row, requested || first);
         if (outcome == OperationTable.Outcome.QUEUED && row == null) {
             deferred.updateAndGet(number -> Math.max(number - 1, 0));
         }

@@ -78,11 +78,11 @@ final class Unpinner {
         void run(TrackerOperation operation, Supplier<CompletableFuture<Void>> work, Consumer<@Nullable Throwable> end);
     }
 
-    Unpinner(Dependencies means) {
-        this.dependencies = means;
-        operations = means.operations;
-        results = means.results;
-        rows = means.rows;
+    Unpinner(Dependencies dependencies) {
+        this.dependencies = dependencies;
+        operations = dependencies.operations;
+        results = dependencies.results;
+        rows = dependencies.rows;
     }
 
     /** Handles a CID that is not in the pin set. Returns whether an unpin was queued. */

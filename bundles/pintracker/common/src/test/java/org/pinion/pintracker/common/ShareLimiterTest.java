@@ -135,7 +135,7 @@ class ShareLimiterTest {
     }
 
     @Test
-    void pinsEndAndStayWithinTheShareWhenWhatTheyCountCannotBeWritten() {
+    void pinsCompleteAndStayWithinTheShareWhenWeightsCannotBeWritten() {
         share("100");
         new TestTracker(world);
         world.serve((Datastore) Proxy.newProxyInstance(
@@ -160,7 +160,7 @@ class ShareLimiterTest {
     }
 
     @Test
-    void whoHadEverythingGivesBackOnlyWhatIsTooMuch() {
+    void aFollowerThatHeldEverythingUnpinsOnlyTheExcess() {
         start("").stop();
         assertThat(held()).hasSize(PINS);
         world.ipfs.order.clear();
@@ -172,13 +172,13 @@ class ShareLimiterTest {
     }
 
     @Test
-    void nothingIsTakenOfAShareOfNothing() {
+    void aShareOfZeroHoldsNothing() {
         start("0");
         assertThat(held()).isEmpty();
     }
 
     @Test
-    void whatIsNotTakenIsRemote() {
+    void pinsOutsideTheShareAreRemote() {
         PinAssignment nothing = new PinAssignment(SELF);
         nothing.highest(0);
         assertThat(TrackRules.status(new Tracked(cid(1), everywhere(1), null), null, nothing, false)

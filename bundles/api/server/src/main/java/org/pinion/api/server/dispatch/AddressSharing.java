@@ -36,20 +36,20 @@ final class AddressSharing {
     private AddressSharing() {}
 
     /** Returns why the APIs cannot share an address, or null if they can. */
-    static @Nullable String conflict(ApiHandler there, ApiHandler coming) {
-        String name = there.api().name();
+    static @Nullable String conflict(ApiHandler present, ApiHandler candidate) {
+        String name = present.api().name();
         for (Map.Entry<String, Function<HttpApi, Object>> one : CONNECTION.entrySet()) {
-            if (!one.getValue().apply(there.api()).equals(one.getValue().apply(coming.api()))) {
+            if (!one.getValue().apply(present.api()).equals(one.getValue().apply(candidate.api()))) {
                 return name + " listens there with a different " + one.getKey() + "; give "
-                        + coming.api().name() + " the same, or an address of its own";
+                        + candidate.api().name() + " the same, or an address of its own";
             }
         }
-        String clash = there.hasFallback() && coming.hasFallback()
+        String clash = present.hasFallback() && candidate.hasFallback()
                 ? "all unmatched requests"
-                : there.router().clash(coming.router()).orElse(null);
+                : present.router().clash(candidate.router()).orElse(null);
         return clash == null
                 ? null
                 : name + " listens there and serves " + clash + ", as "
-                        + coming.api().name() + " does; give one of them another address";
+                        + candidate.api().name() + " does; give one of them another address";
     }
 }

@@ -24,9 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -34,7 +31,6 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -43,14 +39,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.auth.CorsPolicy;
 import org.pinion.api.server.auth.RequestAuthenticator;
 import org.pinion.api.server.exchange.JettyExchange;
-import org.pinion.api.server.exchange.ResponseWriter;
 import org.pinion.api.server.exchange.TrailerSupport;
 import org.pinion.api.server.requestlog.RequestLogger;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
 import org.pinion.api.server.transport.HttpProtocols;
 import org.pinion.api.server.transport.RequestHeadBudget;
 import org.pinion.api.server.transport.SocketConnector;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -59,18 +53,15 @@ import org.pinion.spi.http.Route;
 import org.pinion.spi.http.Route.Access;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.observations.Span;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Handles the requests of one API: authentication, CORS, redirects, and the call of the route. */
 public final class ApiHandler {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
+
     private static final String SERVER = "pinion/" + Versions.FULL;
 
     private final HttpApi api;
     private final InstantSource clock;
-    private final StoppedApis absent;
+    private final StoppedApis stoppedApis;
     private final Supplier<List<OperationListener>> listeners;
     private final RequestLogger requestLog;
     private volatile Routes routes;
@@ -78,8 +69,7 @@ public final class ApiHandler {
     private final @Nullable Route otherwise;
 
     private volatile Live live;
-    private final Map<JettyExchange, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
-    private volatile @Nullable String stopping;
+    private final RouteRunner runner;
     private volatile boolean draining;
 
     /**
@@ -95,10 +85,11 @@ public final class ApiHandler {
     }
 
     /** Creates a handler that returns 503 for the routes of stopped APIs that shared its address. */
-    public ApiHandler(HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners, StoppedApis absent)
+    public ApiHandler(
+            HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners, StoppedApis stoppedApis)
             throws IOException {
         this.api = api;
-        this.absent = absent;
+        this.stoppedApis = stoppedApis;
         this.clock = clock;
         this.listeners = listeners;
         this.requestLog = new RequestLogger(api.name(), api.settings().requestLog(), listeners);
@@ -106,6 +97,7 @@ public final class ApiHandler {
         this.otherwise = api.otherwise()
                 .map(passing -> new Route("Otherwise", "*", "/", passing))
                 .orElse(null);
+        this.runner = new RouteRunner(api, otherwise);
         this.live = Live.of(api.settings(), clock);
     }
 
@@ -206,7 +198,7 @@ public final class ApiHandler {
         }
         Callback end = withDeadline(request, socket == null ? endPoint : socket, last);
         if (target == null) {
-            refuse(
+            runner.refuse(
                     exchange,
                     400,
                     "path is not well encoded: " + request.getHttpURI().getPath(),
@@ -235,31 +227,22 @@ public final class ApiHandler {
     /** Closes each connection after its next response; completes when the running requests have ended. */
     public CompletableFuture<Void> drain() {
         draining = true;
-        return ended();
+        return runner.ended();
     }
 
     /** Whether requests are refused because the API is stopping. */
     public boolean isStopping() {
-        return stopping != null;
+        return runner.isStopping();
     }
 
     /** Ends the running requests with an error and waits briefly for them. */
     public void stop() {
-        String reason = api.name() + " is stopping";
-        stopping = reason;
-        running.keySet().forEach(exchange -> exchange.stop(reason));
-        try {
-            ended().get(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.debug("api={} closed with {} requests running", api.name(), running.size());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        runner.stop();
     }
 
     /** Completes when the requests that are running now have ended. */
     public CompletableFuture<Void> ended() {
-        return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
+        return runner.ended();
     }
 
     private void route(Request request, RouteTable.Match match, JettyExchange exchange, Callback end) {
@@ -281,7 +264,7 @@ public final class ApiHandler {
             return;
         }
         if (match.route() == null && otherwise != null) {
-            run(otherwise, exchange, end);
+            runner.run(otherwise, exchange, end);
             return;
         }
         if (match.route() == null && match.wrongMethod()) {
@@ -292,90 +275,18 @@ public final class ApiHandler {
         live().settings.headers().forEach((name, values) -> values.forEach(value -> exchange.baseHeader(name, value)));
         Route route = match.route();
         if (route == null) {
-            String missed = absent.find(
+            String missed = stoppedApis.find(
                     SocketConnector.address(request), exchange.request().method(), cleaned);
             if (missed == null) {
-                refuse(exchange, 404, "not found", end);
+                runner.refuse(exchange, 404, "not found", end);
             } else {
                 exchange.baseHeader("Retry-After", "1");
-                refuse(exchange, 503, missed + " is not running", end);
+                runner.refuse(exchange, 503, missed + " is not running", end);
             }
             return;
         }
         exchange.variables(match.variables());
-        run(route, exchange, end);
-    }
-
-    private void run(Route route, JettyExchange exchange, Callback end) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        running.put(exchange, ended);
-        Callback last = Callback.from(end, () -> {
-            exchange.ended();
-            running.remove(exchange);
-            ended.complete(null);
-        });
-        String reason = stopping;
-        if (reason != null) {
-            refuse(exchange, 503, reason, last);
-            return;
-        }
-        CompletionStage<Void> stage;
-        try {
-            stage = route.handler().handle(exchange);
-        } catch (Throwable failure) {
-            if (failure instanceof InterruptedException) {
-                Thread.currentThread().interrupt();
-            }
-            stage = CompletableFuture.failedFuture(failure);
-            rethrowFatal(failure, last);
-        }
-        stage.whenComplete((done, failure) -> {
-            if (failure != null) {
-                failed(route, exchange, failure, last);
-            } else if (!exchange.streamError().isEmpty() && exchange.prefersErrorResponse()) {
-                String error = exchange.streamError();
-                exchange.reset();
-                refuse(exchange, 500, error, last);
-            } else {
-                exchange.finish(last);
-            }
-        });
-    }
-
-    private static void rethrowFatal(Throwable failure, Callback last) {
-        if (failure instanceof VirtualMachineError fatal) {
-            last.failed(fatal);
-            throw fatal;
-        }
-    }
-
-    private void failed(Route route, JettyExchange exchange, Throwable failure, Callback last) {
-        ClusterException error = ClusterException.of(failure);
-        int status = error.code().httpStatus();
-        if (error.getCause() instanceof EofException) {
-            LOG.debug("api={} route={} client left: {}", api.name(), route.name(), error.getMessage());
-            exchange.abort(last, failure);
-            return;
-        }
-        if (status >= 500) {
-            LOG.warn("api={} route={} status={} error={}", api.name(), route.name(), status, line(error));
-            LOG.debug("api={} route={}", api.name(), route.name(), failure);
-        } else {
-            LOG.debug("api={} route={} status={} error={}", api.name(), route.name(), status, error.getMessage());
-        }
-        if (!exchange.isCommitted() || exchange.prefersErrorResponse()) {
-            exchange.reset();
-            refuse(exchange, status, String.valueOf(error.getMessage()), last);
-        } else if (!route.equals(otherwise) && exchange.hasTrailer(ResponseWriter.STREAM_ERROR)) {
-            exchange.trailer(ResponseWriter.STREAM_ERROR, String.valueOf(error.getMessage()));
-            exchange.finish(last);
-        } else {
-            exchange.abort(last, failure);
-        }
-    }
-
-    private static String line(ClusterException error) {
-        return String.valueOf(error.getMessage()).replaceAll("[\\r\\n]+", " ");
+        runner.run(route, exchange, end);
     }
 
     /**
@@ -386,7 +297,7 @@ public final class ApiHandler {
         Live current = live();
         String foreign = otherwise == null ? current.cors.crossSiteRefusal(request) : null;
         if (foreign != null) {
-            refuse(exchange, 403, foreign, end);
+            runner.refuse(exchange, 403, foreign, end);
             return false;
         }
         RequestAuthenticator credentials = current.credentials;
@@ -402,19 +313,8 @@ public final class ApiHandler {
         }
         current.settings.headers().forEach((name, values) -> values.forEach(value -> exchange.baseHeader(name, value)));
         outcome.challenges().forEach(challenge -> exchange.baseHeader("WWW-Authenticate", challenge));
-        refuse(exchange, 401, outcome.message(), end);
+        runner.refuse(exchange, 401, outcome.message(), end);
         return false;
-    }
-
-    private void refuse(JettyExchange exchange, int status, String message, Callback end) {
-        try {
-            exchange.allowErrorResponse();
-            api.fail(exchange, status, message);
-            exchange.finish(end);
-        } catch (RuntimeException e) {
-            LOG.warn("api={} could not respond with status={}: {}", api.name(), status, e.toString());
-            end.failed(e);
-        }
     }
 
     private static void redirect(JettyExchange exchange, int status, String location, Callback end) {

@@ -193,12 +193,12 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
     }
 
     /** Returns why an API cannot share these addresses of the server, or null if it can. */
-    public @Nullable String conflict(ApiHandler coming, List<Multiaddr> addresses) {
-        String reason = AddressSharing.conflict(own, coming);
+    public @Nullable String conflict(ApiHandler candidate, List<Multiaddr> addresses) {
+        String reason = AddressSharing.conflict(own, candidate);
         for (Guest guest : guests) {
             boolean meets = guest.addresses.stream().anyMatch(addresses::contains);
-            if (reason == null && meets && !guest.api.api().equals(coming.api())) {
-                reason = AddressSharing.conflict(guest.api, coming);
+            if (reason == null && meets && !guest.api.api().equals(candidate.api())) {
+                reason = AddressSharing.conflict(guest.api, candidate);
             }
         }
         return reason;

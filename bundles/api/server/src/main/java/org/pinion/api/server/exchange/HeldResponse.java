@@ -55,9 +55,9 @@ final class HeldResponse implements AutoCloseable {
      *
      * @param needsStatus whether only the status code can bring the reason of a failure to this client
      */
-    static @Nullable HeldResponse begin(TrailerSupport downstream, UploadProgress upload, boolean needsStatus) {
-        boolean halfDuplex = downstream == TrailerSupport.DROPS_TRAILERS
-                || (downstream == TrailerSupport.PRESUMED_DIRECT && upload.hasLength());
+    static @Nullable HeldResponse begin(TrailerSupport support, UploadProgress upload, boolean needsStatus) {
+        boolean halfDuplex = support == TrailerSupport.DROPS_TRAILERS
+                || (support == TrailerSupport.PRESUMED_DIRECT && upload.hasLength());
         long graceNanos = needsStatus ? STATUS_GRACE.toNanos() : 0;
         return halfDuplex && !upload.isCompleteFor(graceNanos) ? new HeldResponse(upload, graceNanos) : null;
     }

@@ -109,10 +109,10 @@ public final class RequestLogger implements AutoCloseable {
             other.log(request, response, output);
             return;
         }
-        List<OperationListener> hear = listeners.get();
-        if (!hear.isEmpty()) {
+        List<OperationListener> current = listeners.get();
+        if (!current.isEmpty()) {
             Operation ended = operation(request, response);
-            hear.forEach(listener -> listener.ended(ended));
+            current.forEach(listener -> listener.ended(ended));
         }
         if (file == null && !log.isInfoEnabled()) {
             return;

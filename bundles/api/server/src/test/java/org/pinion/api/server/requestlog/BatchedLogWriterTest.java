@@ -73,7 +73,7 @@ class BatchedLogWriterTest {
     }
 
     @Test
-    void whenTheTimersAreLateWhoAddsWrites() {
+    void theCallerWritesWhenTheTimersAreLate() {
         IntStream.range(0, MANY).forEach(number -> add("line " + number));
 
         assertThat(found(ON_CONSOLE, 2)).hasSizeGreaterThan(MANY / 2);
@@ -96,7 +96,7 @@ class BatchedLogWriterTest {
     }
 
     @Test
-    void theEndWritesWhatWaitsAndWhatComesLaterNeedsNoTimer() {
+    void closingFlushesAndLaterLinesNeedNoTimer() {
         add("before");
         lines.close();
         assertThat(found(ON_CONSOLE, 2)).containsExactly("before");

@@ -65,7 +65,7 @@ class DisconnectAwareEndPointTest {
     }
 
     @Test
-    void theEndOfAClientIsSeenAlsoAfterAFalseAlarm() throws IOException {
+    void aDisconnectIsDetectedAfterASpuriousWakeUp() throws IOException {
         AtomicBoolean gone = new AtomicBoolean();
         endPoint.watch(() -> gone.set(true));
 

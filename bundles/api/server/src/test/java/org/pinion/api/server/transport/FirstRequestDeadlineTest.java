@@ -81,7 +81,7 @@ class FirstRequestDeadlineTest {
     }
 
     @Test
-    void aConnectionThatGoesTakesItsTimerAlong() throws Exception {
+    void closingAConnectionCancelsItsTimer() throws Exception {
         try (LocalConnector.LocalEndPoint client = connector.connect()) {
             client.addInput(BufferUtil.toBuffer("GET / HT", StandardCharsets.UTF_8));
             assertThat(timers.scheduled.tryAcquire(30, TimeUnit.SECONDS)).isTrue();

@@ -48,14 +48,14 @@ final class BlockReader {
     /**
      * Creates a reader.
      *
-     * @param gate held by every writer of blocks
-     * @param unsettled whether there may be blocks that a crash would lose
+     * @param lock held by every writer of blocks
+     * @param unsynced whether there may be blocks that a crash would lose
      */
-    BlockReader(Datastore datastore, DamageRegistry damage, Lock gate, BooleanSupplier unsettled) {
+    BlockReader(Datastore datastore, DamageRegistry damage, Lock lock, BooleanSupplier unsynced) {
         this.datastore = datastore;
         this.damage = damage;
-        this.lock = gate;
-        this.unsynced = unsettled;
+        this.lock = lock;
+        this.unsynced = unsynced;
     }
 
     /**

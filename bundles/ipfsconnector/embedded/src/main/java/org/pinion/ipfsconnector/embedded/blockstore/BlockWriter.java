@@ -38,7 +38,7 @@ public final class BlockWriter {
      */
     public static void write(Cursor<Block> from, Blockstore store, BooleanSupplier stop) {
         boolean isOurs = from instanceof BlocksMadeHere;
-        HeldBlocks kept = store.holds().open();
+        HeldBlocks held = store.holds().open();
         long begun = store.pendingPins().streamStarted();
         boolean complete = false;
         try {
@@ -55,7 +55,7 @@ public final class BlockWriter {
                 bytes += block.data().length;
                 if (bytes >= GROUP_BYTES || group.size() >= GROUP_BLOCKS) {
                     total += bytes;
-                    put(group, store, kept, total);
+                    put(group, store, held, total);
                     group.clear();
                     bytes = 0;
                 }
@@ -63,27 +63,27 @@ public final class BlockWriter {
             if (blocks == 0) {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, "the block stream is empty");
             }
-            put(group, store, kept, total);
+            put(group, store, held, total);
             if (!stop.getAsBoolean()) {
                 // before the sync: the hold must survive every crash that the acknowledged blocks survive
-                store.pendingPins().hold(kept);
+                store.pendingPins().hold(held);
             }
             store.sync();
             complete = !stop.getAsBoolean();
         } finally {
             store.pendingPins().streamEnded(begun, complete);
-            kept.close();
+            held.close();
             if (!complete) {
                 store.syncUnlogged();
             }
         }
     }
 
-    private static void put(List<Block> group, Blockstore store, HeldBlocks kept, long total) {
+    private static void put(List<Block> group, Blockstore store, HeldBlocks held, long total) {
         if (total < Blockstore.BULK_BYTES) {
-            store.put(group, kept);
+            store.put(group, held);
         } else {
-            store.putUnlogged(group, kept);
+            store.putUnlogged(group, held);
         }
     }
 

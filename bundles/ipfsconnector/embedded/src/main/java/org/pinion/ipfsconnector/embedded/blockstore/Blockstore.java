@@ -75,38 +75,30 @@ public final class Blockstore {
      * Opens the blocks of a datastore and releases the holds of adds and pins that the last run left unfinished.
      *
      * @param limit the storage limit
-     * @param news notified of every new block, on the thread that stored it
+     * @param onNewBlock notified of every new block, on the thread that stored it
      */
     public Blockstore(
-            Datastore datastore, StorageLimit limit, DamageRegistry damage, LongSupplier nanoTime, Consumer<Cid> news) {
+            Datastore datastore,
+            StorageLimit limit,
+            DamageRegistry damage,
+            LongSupplier nanoTime,
+            Consumer<Cid> onNewBlock) {
         this.datastore = datastore;
         this.limit = limit;
         this.damage = damage;
-        this.onNewBlock = news;
+        this.onNewBlock = onNewBlock;
         reader = new BlockReader(datastore, damage, lock, () -> unsynced);
         holds = new GcHolds(datastore, lock);
         pendingPins = new PendingPinHolds(datastore, nanoTime, lock);
-        StoredTotals totals = StoredTotals.load(datastore);
-        bytes = totals.bytes();
-        blocks = totals.blocks();
+
         datastore.write(
                 new WriteBatch()
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
                 Durability.LATER);
-        dropUnsynced();
-    }
-
-    /** Deletes blocks left unsynced by a crash. No pin needs them, and their data may be missing. */
-    private void dropUnsynced() {
-        UnsyncedBlockRows.forEach(datastore, (batch, row) -> {
-            Multihash hash = NodeRows.hashOf(row.key());
-            bytes -= NodeRows.entry(row.value()).bytes();
-            blocks--;
-            batch.delete(Space.BLOCKS, hash.bytes())
-                    .delete(Space.NODE, row.key())
-                    .put(Space.NODE, NodeRows.STAT, NodeRows.stat(bytes, blocks));
-        });
+        StoredTotals totals = UnsyncedBlockRows.drop(datastore, StoredTotals.load(datastore));
+        bytes = totals.bytes();
+        blocks = totals.blocks();
     }
 
     public Datastore datastore() {
@@ -194,10 +186,7 @@ public final class Blockstore {
             undoRefused();
             datastore.sync();
             checkOpen();
-            UnsyncedBlockRows.forEach(
-                    datastore,
-                    (batch, row) -> batch.put(Space.NODE, NodeRows.block(NodeRows.hashOf(row.key())), row.value())
-                            .delete(Space.NODE, row.key()));
+            UnsyncedBlockRows.markSynced(datastore);
             unsynced = false;
         } finally {
             lock.unlock();
@@ -207,29 +196,29 @@ public final class Blockstore {
     /**
      * Stores blocks atomically. Blocks that already exist are verified, and replaced if they are damaged.
      *
-     * @param kept the hold that protects them from garbage collection; null for none
+     * @param held the hold that protects them from garbage collection; null for none
      * @throws ClusterException {@code STORAGE} if they exceed the limit, in which case none is stored
      */
-    public void put(Iterable<Block> all, @Nullable HeldBlocks kept) {
-        put(all, kept, false);
+    public void put(Iterable<Block> all, @Nullable HeldBlocks held) {
+        put(all, held, false);
     }
 
     /** Stores bulk data without the write-ahead log; {@link #sync} makes it durable. */
-    public void putUnlogged(Iterable<Block> all, @Nullable HeldBlocks kept) {
-        put(all, kept, true);
+    public void putUnlogged(Iterable<Block> all, @Nullable HeldBlocks held) {
+        put(all, held, true);
     }
 
-    private void put(Iterable<Block> all, @Nullable HeldBlocks kept, boolean isUnlogged) {
-        List<Block> damaged = write(all, kept, isUnlogged).stream()
+    private void put(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged) {
+        List<Block> damaged = write(all, held, isUnlogged).stream()
                 .filter(block -> stored(block.cid()) == null)
                 .toList();
         if (!damaged.isEmpty()) {
-            write(damaged, kept, false);
+            write(damaged, held, false);
         }
     }
 
-    /** Returns the blocks that already existed and are new to {@code kept}. */
-    private List<Block> write(Iterable<Block> all, @Nullable HeldBlocks kept, boolean isUnlogged) {
+    /** Returns the blocks that already existed and are new to {@code held}. */
+    private List<Block> write(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged) {
         List<Block> present = new ArrayList<>();
         WriteBatch batch = new WriteBatch();
         WriteBatch unlogged = new WriteBatch();
@@ -249,7 +238,7 @@ public final class Blockstore {
                 if (hash.code() == Multihash.IDENTITY) {
                     continue;
                 }
-                boolean first = holds.hold(kept, block.cid());
+                boolean first = holds.hold(held, block.cid());
                 if (damage.hasBlock(hash)) {
                     replace(block);
                     continue;
@@ -373,9 +362,9 @@ public final class Blockstore {
     /**
      * Removes and returns the candidates that are unmarked and await no pin. Only during a garbage collection.
      *
-     * @param awaitedOnes receives the blocks that are kept only because their pin is pending
+     * @param onPending receives the blocks that are kept only because their pin is pending
      */
-    public List<Cid> sweep(List<Cid> candidates, MarkFilter marks, Consumer<Entry> awaitedOnes) {
+    public List<Cid> sweep(List<Cid> candidates, MarkFilter marks, Consumer<Entry> onPending) {
         WriteBatch batch = new WriteBatch();
         List<Cid> removed = new ArrayList<>();
         List<Entry> spared = new ArrayList<>();
@@ -401,7 +390,7 @@ public final class Blockstore {
         } finally {
             lock.unlock();
         }
-        spared.forEach(awaitedOnes);
+        spared.forEach(onPending);
         return removed;
     }
 

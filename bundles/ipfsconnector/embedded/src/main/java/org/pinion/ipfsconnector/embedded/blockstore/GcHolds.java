@@ -39,18 +39,18 @@ public final class GcHolds {
     private volatile boolean closed;
     private @Nullable MarkFilter marks;
 
-    GcHolds(Datastore datastore, Lock gate) {
+    GcHolds(Datastore datastore, Lock lock) {
         this.datastore = datastore;
-        this.lock = gate;
+        this.lock = lock;
     }
 
     /** Opens a new hold, which the caller must close. */
     public HeldBlocks open() {
         lock.lock();
         try {
-            HeldBlocks kept = new HeldBlocks(this, nextId++);
-            openHolds.add(kept);
-            return kept;
+            HeldBlocks held = new HeldBlocks(this, nextId++);
+            openHolds.add(held);
+            return held;
         } finally {
             lock.unlock();
         }
@@ -58,15 +58,15 @@ public final class GcHolds {
 
     /**
      * Holds a block, stored or not. If it exists after this call, no garbage collection removes it. Returns whether it
-     * is new to {@code kept}.
+     * is new to {@code held}.
      */
-    public boolean hold(@Nullable HeldBlocks kept, Cid cid) {
+    public boolean hold(@Nullable HeldBlocks held, Cid cid) {
         lock.lock();
         try {
             if (marks != null) {
                 marks.add(cid.multihash());
             }
-            return kept == null || kept.add(cid.toV1(), datastore);
+            return held == null || held.add(cid.toV1(), datastore);
         } finally {
             lock.unlock();
         }
@@ -83,11 +83,11 @@ public final class GcHolds {
     }
 
     /** Releases the blocks of a hold. */
-    void release(HeldBlocks kept) {
+    void release(HeldBlocks held) {
         lock.lock();
         try {
-            if (openHolds.remove(kept) && !closed) {
-                kept.clear(datastore);
+            if (openHolds.remove(held) && !closed) {
+                held.clear(datastore);
             }
         } finally {
             lock.unlock();
@@ -121,7 +121,7 @@ public final class GcHolds {
         lock.lock();
         try {
             marks = filter;
-            openHolds.forEach(kept -> kept.recent().forEach(v1 -> filter.add(v1.multihash())));
+            openHolds.forEach(held -> held.recent().forEach(v1 -> filter.add(v1.multihash())));
         } finally {
             lock.unlock();
         }

@@ -64,10 +64,10 @@ public final class PendingPinHolds {
     private record AddGroup(long upTo, long endedNanos, long untilNanos) {}
 
     /** The lock serializes a pin's release of a block and an add's retention of it. */
-    PendingPinHolds(Datastore datastore, LongSupplier nanoTime, Lock gate) {
+    PendingPinHolds(Datastore datastore, LongSupplier nanoTime, Lock lock) {
         this.datastore = datastore;
         this.nanoTime = nanoTime;
-        this.lock = gate;
+        this.lock = lock;
         try (Cursor<Row> rows = rows()) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 lastAdd = Math.max(lastAdd, ByteBuffer.wrap(row.value()).getLong());
@@ -117,9 +117,9 @@ public final class PendingPinHolds {
     }
 
     /** Holds the blocks of an add, after which the caller may release its own hold. */
-    void hold(HeldBlocks brought) {
+    void hold(HeldBlocks added) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(next()).array();
-        brought.forEach(datastore, some -> {
+        added.forEach(datastore, some -> {
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
             some.forEach(cid -> batch.put(Space.NODE, NodeRows.awaited(cid.multihash()), number));
             write(batch);

@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded.blockstore;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
@@ -20,6 +21,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
@@ -29,8 +31,30 @@ final class UnsyncedBlockRows {
 
     private UnsyncedBlockRows() {}
 
-    /** Applies a change to every such row, and writes the changes in batches. */
-    static void forEach(Datastore datastore, BiConsumer<WriteBatch, Row> change) {
+    /** Deletes blocks left unsynced by a crash, which no pin needs, and returns the remaining totals. */
+    static StoredTotals drop(Datastore datastore, StoredTotals before) {
+        AtomicLong bytes = new AtomicLong(before.bytes());
+        AtomicLong blocks = new AtomicLong(before.blocks());
+        forEach(datastore, (batch, row) -> {
+            byte[] stat =
+                    NodeRows.stat(bytes.addAndGet(-NodeRows.entry(row.value()).bytes()), blocks.decrementAndGet());
+            batch.delete(Space.BLOCKS, NodeRows.hashOf(row.key()).bytes())
+                    .delete(Space.NODE, row.key())
+                    .put(Space.NODE, NodeRows.STAT, stat);
+        });
+        return new StoredTotals(bytes.get(), blocks.get());
+    }
+
+    /** Turns the rows into those of durable blocks. The caller has synced the datastore. */
+    static void markSynced(Datastore datastore) {
+        forEach(
+                datastore,
+                (batch, row) -> batch.put(Space.NODE, NodeRows.block(NodeRows.hashOf(row.key())), row.value())
+                        .delete(Space.NODE, row.key()));
+    }
+
+    /** Applies a change to every row, and writes the changes in batches. */
+    private static void forEach(Datastore datastore, BiConsumer<WriteBatch, Row> change) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         try (Cursor<Row> rows = ReadableRows.of(datastore, NodeRows.from(NodeRows.UNSYNCED), row -> row)) {
             for (Row row = rows.next(); row != null; row = rows.next()) {

@@ -33,7 +33,6 @@ import org.pinion.ipfsconnector.embedded.retrieval.ProviderConnector;
 import org.pinion.ipfsconnector.embedded.retrieval.ProviderFinder;
 import org.pinion.ipfsconnector.embedded.routing.ContentRouting;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
-import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -58,7 +57,6 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Reach;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
@@ -339,50 +337,6 @@ public final class IpfsNetwork implements AutoCloseable {
     void protect(PeerId peer) {
         host.protect(peer);
         exchange.prefer(peer);
-    }
-
-    /**
-     * Reads a block locally, or else fetches and stores it, without blocking a thread. Cancelling the future withdraws
-     * the request.
-     *
-     * @param workers run the disk I/O
-     */
-    public CompletableFuture<byte[]> fetch(Cid cid, Blockstore store, Duration timeout, Workers workers) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        CompletableFuture<Void> looking = workers.call(BUSY, () -> {
-            byte[] here = store.get(cid);
-            if (here != null) {
-                result.complete(here);
-                return null;
-            }
-            CompletableFuture<byte[]> want = want(cid, timeout);
-            result.whenComplete((data, failure) -> want.cancel(false));
-            want.whenComplete((data, failure) -> fetched(cid, data, failure, store, workers, result));
-            return null;
-        });
-        looking.whenComplete((none, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
-    }
-
-    private static void fetched(
-            Cid cid,
-            byte @Nullable [] data,
-            @Nullable Throwable failure,
-            Blockstore store,
-            Workers workers,
-            CompletableFuture<byte[]> result) {
-        if (data != null) {
-            workers.call(BUSY, result, () -> {
-                NetworkReader.keep(store, new Block(cid, data));
-                return data;
-            });
-        } else if (failure != null) {
-            result.completeExceptionally(NetworkReader.notFetched(cid, failure));
-        }
     }
 
     /** Dials the nodes of members and keeps their connections; see {@link org.pinion.ipfsconnector.embedded.peers.PreferredPeers#addMembers}. */

@@ -17,16 +17,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Workers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads blocks locally, or else fetches and stores them. It blocks, so only worker threads may use it. */
+/** Reads blocks locally, or else fetches and stores them. {@link #get} blocks, so only workers may call it. */
 public final class NetworkReader implements BlockSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
 
@@ -50,7 +52,7 @@ public final class NetworkReader implements BlockSource {
         CompletableFuture<byte[]> want = network.want(cid, timeout);
         try {
             byte[] data = want.get();
-            keep(store, new Block(cid, data));
+            keep(new Block(cid, data));
             return data;
         } catch (ExecutionException e) {
             throw notFetched(cid, e);
@@ -61,7 +63,50 @@ public final class NetworkReader implements BlockSource {
         }
     }
 
-    static ClusterException notFetched(Cid cid, Throwable failure) {
+    /**
+     * Reads a block locally, or else fetches and stores it, without blocking a thread. Cancelling the future withdraws
+     * the request.
+     *
+     * @param workers run the disk I/O
+     */
+    public CompletableFuture<byte[]> fetch(Cid cid, Workers workers) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        CompletableFuture<Void> looking = workers.call(IpfsNetwork.BUSY, () -> {
+            byte[] here = store.get(cid);
+            if (here != null) {
+                result.complete(here);
+                return null;
+            }
+            CompletableFuture<byte[]> want = network.want(cid, timeout);
+            result.whenComplete((data, failure) -> want.cancel(false));
+            want.whenComplete((data, failure) -> fetched(cid, data, failure, workers, result));
+            return null;
+        });
+        looking.whenComplete((none, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    private void fetched(
+            Cid cid,
+            byte @Nullable [] data,
+            @Nullable Throwable failure,
+            Workers workers,
+            CompletableFuture<byte[]> result) {
+        if (data != null) {
+            workers.call(IpfsNetwork.BUSY, result, () -> {
+                keep(new Block(cid, data));
+                return data;
+            });
+        } else if (failure != null) {
+            result.completeExceptionally(notFetched(cid, failure));
+        }
+    }
+
+    private static ClusterException notFetched(Cid cid, Throwable failure) {
         return new ClusterException(
                 ErrorCode.TIMEOUT,
                 "block " + cid + " is not here and could not be fetched: "
@@ -70,7 +115,7 @@ public final class NetworkReader implements BlockSource {
     }
 
     /** Stores a fetched block if there is space for it. */
-    static void keep(Blockstore store, Block block) {
+    private void keep(Block block) {
         try {
             store.put(List.of(block), null);
         } catch (ClusterException full) {

@@ -56,11 +56,11 @@ public final class PreferredPeers {
     /** Bounded by the number of running pins. */
     private final List<Preferred> origins = new ArrayList<>();
 
-    public PreferredPeers(Host host, BlockExchange exchange, PeerLocator locator, PrivateAddressGate privateMachines) {
+    public PreferredPeers(Host host, BlockExchange exchange, PeerLocator locator, PrivateAddressGate dialGate) {
         this.host = host;
         this.exchange = exchange;
         this.locator = locator;
-        this.dialGate = privateMachines;
+        this.dialGate = dialGate;
     }
 
     /** Adds and dials members; completes when each was tried. Addresses without {@code /p2p} are ignored. */

@@ -41,7 +41,7 @@ final class PinRepair {
 
     /** Prepares a walk that fetches what is missing. */
     interface WalkFactory {
-        PinWalk create(HeldBlocks kept, PinWalk.Watch watch, BooleanSupplier calledOff);
+        PinWalk create(HeldBlocks held, PinWalk.Watch watch, BooleanSupplier cancelled);
     }
 
     PinRepair(Blockstore blocks, PinStore pins, PinHealth health, WalkFactory walks) {
@@ -58,10 +58,10 @@ final class PinRepair {
      * @param started receives each walk before it runs
      * @throws ClusterException as {@link PinWalk#run}; {@code STORAGE} if the pin keeps getting damaged
      */
-    void run(Cid cid, PinWalk.Watch watch, BooleanSupplier calledOff, Consumer<PinWalk> started)
+    void run(Cid cid, PinWalk.Watch watch, BooleanSupplier cancelled, Consumer<PinWalk> started)
             throws InterruptedException {
         BooleanSupplier over =
-                () -> calledOff.getAsBoolean() || !blocks.damage().hasPin(cid);
+                () -> cancelled.getAsBoolean() || !blocks.damage().hasPin(cid);
         for (int round = 0; !over.getAsBoolean(); round++) {
             Integer depth = pins.depth(cid);
             if (depth == null) {
@@ -74,8 +74,8 @@ final class PinRepair {
                         "pin " + cid + " is still damaged after it was fetched " + MAX_ROUNDS
                                 + " times; check this disk");
             }
-            try (HeldBlocks kept = blocks.holds().open()) {
-                PinWalk walk = walks.create(kept, watch, over);
+            try (HeldBlocks held = blocks.holds().open()) {
+                PinWalk walk = walks.create(held, watch, over);
                 started.accept(walk);
                 running.put(walk, cid);
                 try {
@@ -102,7 +102,7 @@ final class PinRepair {
                 blocks.sync();
                 health.repaired(root, epoch);
             }
-        } catch (CancellationException calledOff) {
+        } catch (CancellationException cancelled) {
             // the caller's loop ends on the same condition
         }
     }

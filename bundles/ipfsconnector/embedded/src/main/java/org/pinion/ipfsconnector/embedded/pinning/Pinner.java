@@ -69,8 +69,8 @@ public final class Pinner {
             IpfsNetwork network,
             PinWalk.Watch watch,
             InformerTicks ticks,
-            ProvideScheduler announcements) {
-        this.provider = announcements;
+            ProvideScheduler provider) {
+        this.provider = provider;
         this.blocks = blocks;
         this.pins = pins;
         this.health = health;
@@ -81,8 +81,8 @@ public final class Pinner {
         repair = new PinRepair(blocks, pins, health, this::newWalk);
     }
 
-    private PinWalk newWalk(HeldBlocks kept, PinWalk.Watch how, BooleanSupplier calledOff) {
-        return new PinWalk(blocks, network.exchange(), kept, how, walks, calledOff);
+    private PinWalk newWalk(HeldBlocks held, PinWalk.Watch how, BooleanSupplier cancelled) {
+        return new PinWalk(blocks, network.exchange(), held, how, walks, cancelled);
     }
 
     /**
@@ -126,9 +126,9 @@ public final class Pinner {
         int deep = depth;
         ticks.tick();
         Registration origins = dial(pin.options().origins());
-        try (HeldBlocks kept = blocks.holds().open()) {
+        try (HeldBlocks held = blocks.holds().open()) {
             long epoch = blocks.damage().epoch();
-            PinWalk walk = newWalk(kept, watch, result::isDone);
+            PinWalk walk = newWalk(held, watch, result::isDone);
             if (isNew) {
                 walk.limitDepth();
             }
@@ -147,8 +147,8 @@ public final class Pinner {
             if (!isNew || pins.put(cid, deep, result::isDone)) {
                 blocks.damage().pinAdded(epoch);
                 LOG.debug("pinned cid={} depth={}", cid, deep);
-                blocks.pendingPins().pinned(cid, kept);
-                provider.pinned(blocks, cid, kept);
+                blocks.pendingPins().pinned(cid, held);
+                provider.pinned(blocks, cid, held);
             }
         } finally {
             origins.close();
@@ -158,8 +158,8 @@ public final class Pinner {
 
     /** Fetches blocks that were found damaged after the first walk had passed them. */
     private void walkAgain(Root root, CompletableFuture<Void> result) throws InterruptedException {
-        try (HeldBlocks kept = blocks.holds().open()) {
-            PinWalk walk = newWalk(kept, watch, result::isDone);
+        try (HeldBlocks held = blocks.holds().open()) {
+            PinWalk walk = newWalk(held, watch, result::isDone);
             watch(root.cid(), walk, result);
             walk.run(root.cid(), root.depth());
         }

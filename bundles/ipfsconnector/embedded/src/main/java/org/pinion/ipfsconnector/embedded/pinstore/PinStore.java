@@ -122,11 +122,11 @@ public final class PinStore {
      * Writes a pin unless it was cancelled; it becomes durable with the datastore's next sync. It is serialized with
      * removals of the same CID.
      */
-    public boolean put(Cid cid, int depth, BooleanSupplier calledOff) {
+    public boolean put(Cid cid, int depth, BooleanSupplier cancelled) {
         Lock stripe = stripe(cid);
         stripe.lock();
         try {
-            if (calledOff.getAsBoolean()) {
+            if (cancelled.getAsBoolean()) {
                 return false;
             }
             byte[] value = NodeRows.pinned(Math.max(depth, ALL), name(cid));

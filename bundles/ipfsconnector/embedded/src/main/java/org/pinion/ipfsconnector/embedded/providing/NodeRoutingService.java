@@ -45,13 +45,13 @@ public final class NodeRoutingService implements NodeRouting, AutoCloseable {
     public NodeRoutingService(
             ContentRouting routing,
             ProvideScheduler.Plan wanted,
-            Supplier<@Nullable ProvideSource> storage,
+            Supplier<@Nullable ProvideSource> repo,
             Executors executors) {
         this.routing = routing;
         notProviding = new LastingProblem("ipfs-not-providing", FAILURE_GRACE, executors);
         ProvideScheduler.Plan plan =
                 routing.canProvide() ? wanted : new ProvideScheduler.Plan(Strategy.NONE, wanted.interval());
-        provider = new ProvideScheduler(plan, routing::provide, storage, executors);
+        provider = new ProvideScheduler(plan, routing::provide, repo, executors);
     }
 
     public ProvideScheduler provider() {

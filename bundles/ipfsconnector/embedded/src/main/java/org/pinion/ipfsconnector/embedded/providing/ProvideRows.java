@@ -208,7 +208,7 @@ public final class ProvideRows {
      *
      * @param check called before each block; an exception aborts the round, and the next attempt starts over
      */
-    void begin(Round round, ProvideSource storage, Runnable check) {
+    void begin(Round round, ProvideSource repo, Runnable check) {
         datastore.write(
                 new WriteBatch(Purpose.MAKING_ROOM)
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.REPROVIDE), NodeRows.to(NodeRows.REPROVIDE)),
@@ -216,20 +216,20 @@ public final class ProvideRows {
         Appender rows = new Appender(NodeRows.REPROVIDE);
         switch (round.strategy()) {
             case NONE -> {}
-            case ROOTS -> fill(rows, storage.pins().list().map(PinStore.Root::cid), check);
-            case PINNED -> fillPinned(rows, storage, check);
-            case ALL -> fill(rows, storage.blocks().list(), check);
+            case ROOTS -> fill(rows, repo.pins().list().map(PinStore.Root::cid), check);
+            case PINNED -> fillPinned(rows, repo, check);
+            case ALL -> fill(rows, repo.blocks().list(), check);
         }
         datastore.write(
                 new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.ROUND, round.value()), Durability.LATER);
     }
 
-    private static void fillPinned(Appender rows, ProvideSource storage, Runnable check) {
-        PinScan scan = new PinScan(storage.blocks(), cid -> {
+    private static void fillPinned(Appender rows, ProvideSource repo, Runnable check) {
+        PinScan scan = new PinScan(repo.blocks(), cid -> {
             check.run();
             rows.add(cid);
         });
-        storage.health().scanAll(scan, (root, result) -> {});
+        repo.health().scanAll(scan, (root, result) -> {});
         rows.flush();
     }
 

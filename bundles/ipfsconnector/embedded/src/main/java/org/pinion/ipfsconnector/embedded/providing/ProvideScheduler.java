@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -40,10 +39,7 @@ import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.ipfsnode.NodeRouting.Announced;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides the node's content to the DHT. The root of a new pin is provided immediately, in parallel with other work.
@@ -51,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * queued until its own record is accepted. Runs in its own lane; any thread may call it.
  */
 public final class ProvideScheduler implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+
     /** The blocks of pins that complete within this time share a batch. */
     private static final Duration BATCH_DELAY = Duration.ofSeconds(1);
 
@@ -63,8 +59,6 @@ public final class ProvideScheduler implements AutoCloseable {
     private static final Duration ROOT_SPACING = Duration.ofMillis(200);
     /** Roots that wait for priority; further ones are provided with the other new blocks. */
     private static final int MAX_ROOTS = 1024;
-    /** The lifetime of a provider record in the DHT. */
-    private static final Duration RECORD_LIFETIME = Duration.ofHours(48);
 
     /**
      * What is provided, and how often.
@@ -76,12 +70,12 @@ public final class ProvideScheduler implements AutoCloseable {
 
     private final Plan plan;
     private final Function<List<byte[]>, CompletableFuture<List<Integer>>> provide;
-    private final Supplier<@Nullable ProvideSource> storage;
+    private final Supplier<@Nullable ProvideSource> repo;
     private final Executors executors;
     private final Lane lane;
-    private final Workers builder;
+    private final ReprovideRounds rounds;
     private final AtomicBoolean woken = new AtomicBoolean();
-    private volatile boolean closed;
+
     private final ProvideStats stats;
     /** Guarded by itself. */
     private final Set<Multihash> freshRoots = new LinkedHashSet<>();
@@ -94,8 +88,6 @@ public final class ProvideScheduler implements AutoCloseable {
     private int rootBatches;
     private boolean spacingRoots;
     private boolean busy;
-    private boolean building;
-    private long buildAfterNanos;
     private boolean reprovidesFirst;
     private @Nullable Cancellable timer;
     private long timerNanos;
@@ -108,21 +100,20 @@ public final class ProvideScheduler implements AutoCloseable {
      * Starts providing.
      *
      * @param provide publishes provider records; see {@link org.pinion.libp2p.api.Routing#provide}
-     * @param storage returns null while the datastore is unavailable
+     * @param repo returns null while the datastore is unavailable
      */
     ProvideScheduler(
             Plan plan,
             Function<List<byte[]>, CompletableFuture<List<Integer>>> provide,
-            Supplier<@Nullable ProvideSource> storage,
+            Supplier<@Nullable ProvideSource> repo,
             Executors executors) {
         this.plan = plan;
         this.provide = provide;
-        this.storage = storage;
+        this.repo = repo;
         this.executors = executors;
         stats = new ProvideStats(plan.interval());
-        buildAfterNanos = executors.nanoTime();
         lane = executors.lane("ipfsconnector.embedded.announcements", 64);
-        builder = executors.workers("ipfsconnector.embedded.rounds", 1, 1);
+        rounds = new ReprovideRounds(plan, executors, lane, this::runWithin);
         if (plan.strategy() != Strategy.NONE) {
             lane.execute(() -> runWithin(BATCH_DELAY));
         }
@@ -234,7 +225,7 @@ public final class ProvideScheduler implements AutoCloseable {
             return;
         }
         try {
-            ProvideSource source = storage.get();
+            ProvideSource source = repo.get();
             if (source == null) {
                 runWithin(BATCH_DELAY);
             } else {
@@ -247,7 +238,7 @@ public final class ProvideScheduler implements AutoCloseable {
     }
 
     private void startBatch(ProvideRows rows, ProvideSource source) {
-        Round round = currentRound(rows, source);
+        Round round = rounds.current(rows, source);
         Instant now = executors.clock().instant();
         reprovidesFirst = !reprovidesFirst;
         for (ProvideQueue queue : reprovidesFirst ? List.of(reprovides, newKeys) : List.of(newKeys, reprovides)) {
@@ -338,7 +329,7 @@ public final class ProvideScheduler implements AutoCloseable {
             return true;
         }
         try {
-            ProvideSource source = storage.get();
+            ProvideSource source = repo.get();
             if (source == null) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, "the datastore is unavailable");
             }
@@ -366,59 +357,9 @@ public final class ProvideScheduler implements AutoCloseable {
         return Multihash.ofBytes(NodeRows.hashToProvide(row.value()));
     }
 
-    // ---- reprovide rounds ----
-
-    /** Returns the running round, or null if there is none; starts to build the next one when it is due. */
-    private @Nullable Round currentRound(ProvideRows rows, ProvideSource source) {
-        if (plan.interval().isZero() || building) {
-            return null;
-        }
-        Instant now = executors.clock().instant();
-        Round round = rows.round();
-        boolean sameStrategy = round != null && round.strategy() == plan.strategy();
-        if (round != null && sameStrategy && round.began().plus(plan.interval()).isAfter(now)) {
-            return round;
-        }
-        long waitNanos = buildAfterNanos - executors.nanoTime();
-        if (waitNanos > 0) {
-            runWithin(Duration.ofNanos(waitNanos));
-            return null;
-        }
-        // Pacing is safe only while others still hold the records of a complete earlier round.
-        boolean paced = round != null
-                && sameStrategy
-                && round.began().plus(RECORD_LIFETIME).isAfter(now)
-                && rows.nextDue(round, plan.interval()) == null;
-        build(rows, source, new Round(now, paced, plan.strategy()));
-        return null;
-    }
-
-    private void build(ProvideRows rows, ProvideSource source, Round round) {
-        building = true;
-        builder.call("the previous reprovide round is still being prepared", () -> {
-                    rows.begin(round, source, this::checkOpen);
-                    return null;
-                })
-                .whenComplete((none, failure) -> lane.executeAlways(() -> {
-                    building = false;
-                    if (failure != null) {
-                        LOG.debug("cannot prepare the reprovide round: {}", failure.getMessage());
-                        buildAfterNanos = executors.nanoTime() + MAX_BACKOFF.toNanos();
-                    }
-                    runWithin(Duration.ZERO);
-                }));
-    }
-
-    private void checkOpen() {
-        if (closed) {
-            throw new CancellationException("the IPFS node is closing");
-        }
-    }
-
     @Override
     public void close() {
-        closed = true;
-        builder.close();
+        rounds.close();
         lane.close();
     }
 }

@@ -36,25 +36,25 @@ public final class CurrentRepo {
     public CurrentRepo(Part<Datastore> datastore, Function<Datastore, NodeRepo> opener) {
         this.datastore = datastore;
         this.opener = opener;
-        datastore.listen(() -> opened.forEach((one, storage) -> {
-            if (!one.equals(datastore.now()) && opened.remove(one, storage)) {
-                storage.blocks().close();
+        datastore.listen(() -> opened.forEach((one, repo) -> {
+            if (!one.equals(datastore.now()) && opened.remove(one, repo)) {
+                repo.blocks().close();
             }
         }));
     }
 
     /** Stops running garbage collections from deleting. */
     public void close() {
-        for (NodeRepo storage : opened.values()) {
-            storage.blocks().close();
-            storage.blocks().awaitWrites();
+        for (NodeRepo repo : opened.values()) {
+            repo.blocks().close();
+            repo.blocks().awaitWrites();
         }
     }
 
     /** Returns the repository, or null while the datastore is unavailable. */
     public @Nullable NodeRepo now() {
-        Datastore there = datastore.now();
-        return there == null ? null : of(there);
+        Datastore current = datastore.now();
+        return current == null ? null : of(current);
     }
 
     /** Returns the repository; blocks while the datastore is unavailable. */
@@ -64,10 +64,10 @@ public final class CurrentRepo {
 
     /** Runs a task now, or when the datastore becomes available. Never blocks. */
     public <R> CompletionStage<R> call(Function<NodeRepo, ? extends CompletionStage<R>> task) {
-        return datastore.call(there -> task.apply(of(there)));
+        return datastore.call(current -> task.apply(of(current)));
     }
 
-    private NodeRepo of(Datastore there) {
-        return opened.computeIfAbsent(there, opener);
+    private NodeRepo of(Datastore current) {
+        return opened.computeIfAbsent(current, opener);
     }
 }

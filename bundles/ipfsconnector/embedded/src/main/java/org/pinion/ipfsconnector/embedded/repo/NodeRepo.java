@@ -42,13 +42,13 @@ public record NodeRepo(Datastore datastore, Blockstore blocks, PinStore pins, Pi
             Executors executors,
             IpfsNetwork network,
             InformerTicks ticks,
-            ProvideScheduler announcements) {
+            ProvideScheduler provider) {
         StorageLimit limit = new StorageLimit(maxBytes, executors.clock());
         Blockstore blocks = new Blockstore(datastore, limit, damage, executors::nanoTime, network::haveNewBlock);
         PinStore pins = new PinStore(datastore);
         PinWalk.Watch watch = new PinWalk.Watch(pinTimeout, executors::nanoTime, network);
         PinHealth health = new PinHealth(blocks, pins, executors.clock());
-        Pinner pinner = new Pinner(blocks, pins, health, network, watch, ticks, announcements);
+        Pinner pinner = new Pinner(blocks, pins, health, network, watch, ticks, provider);
         return new NodeRepo(datastore, blocks, pins, health, pinner);
     }
 

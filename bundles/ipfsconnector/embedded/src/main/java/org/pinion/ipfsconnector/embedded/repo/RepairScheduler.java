@@ -53,7 +53,7 @@ public final class RepairScheduler implements DamageRegistry.Listener, AutoClose
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(5);
     private static final Duration TRACKER_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Supplier<@Nullable NodeRepo> storages;
+    private final Supplier<@Nullable NodeRepo> repos;
     private final Part<PinTracker> tracker;
     private final Lane lane;
     private final Workers workers;
@@ -72,8 +72,8 @@ public final class RepairScheduler implements DamageRegistry.Listener, AutoClose
     private @Nullable Cancellable timer;
 
     /** The supplier returns null while the datastore is unavailable. */
-    public RepairScheduler(Supplier<@Nullable NodeRepo> storages, Part<PinTracker> tracker, Executors executors) {
-        this.storages = storages;
+    public RepairScheduler(Supplier<@Nullable NodeRepo> repos, Part<PinTracker> tracker, Executors executors) {
+        this.repos = repos;
         this.tracker = tracker;
         lane = executors.lane("ipfsconnector.embedded.repair", 1024);
         workers = executors.workers("ipfsconnector.embedded.repairs", MAX_REPAIRS + 1, MAX_REPAIRS + 1);
@@ -101,7 +101,7 @@ public final class RepairScheduler implements DamageRegistry.Listener, AutoClose
     }
 
     private CompletableFuture<Boolean> recover(Cid root) {
-        return tracker.call(there -> there.recover(root))
+        return tracker.call(current -> current.recover(root))
                 .handle((status, failure) -> {
                     // the tracker may refuse a pin that the cluster does not know, and that is final
                     boolean missed =
@@ -133,27 +133,27 @@ public final class RepairScheduler implements DamageRegistry.Listener, AutoClose
     private void tick() {
         timer = null;
         boolean isRetry = !woken.getAndSet(false);
-        NodeRepo storage = storages.get();
-        if (storage == null || !(storage.damage().exists() || storage.damage().isUnlocated())) {
+        NodeRepo repo = repos.get();
+        if (repo == null || !(repo.damage().exists() || repo.damage().isUnlocated())) {
             return;
         }
         Duration twice = delay.multipliedBy(2);
         delay = twice.compareTo(LONGEST_DELAY) < 0 ? twice : LONGEST_DELAY;
         schedule();
-        startAudit(storage, isRetry);
+        startAudit(repo, isRetry);
         roundWanted = true;
-        startRepairs(storage);
+        startRepairs(repo);
     }
 
-    private void startAudit(NodeRepo storage, boolean rereads) {
+    private void startAudit(NodeRepo repo, boolean rereads) {
         auditWanted = auditing;
         if (auditing) {
             return;
         }
         auditing = true;
-        run("checking damaged blocks", () -> audit(storage, rereads), () -> {
+        run("checking damaged blocks", () -> audit(repo, rereads), () -> {
             auditing = false;
-            NodeRepo current = storages.get();
+            NodeRepo current = repos.get();
             if (auditWanted && current != null) {
                 startAudit(current, false);
             }
@@ -161,14 +161,14 @@ public final class RepairScheduler implements DamageRegistry.Listener, AutoClose
     }
 
     /** Runs on a worker thread. */
-    private void audit(NodeRepo storage, boolean rereads) {
-        DamageRegistry damage = storage.damage();
-        Blockstore blocks = storage.blocks();
+    private void audit(NodeRepo repo, boolean rereads) {
+        DamageRegistry damage = repo.damage();
+        Blockstore blocks = repo.blocks();
         if (damage.isUnlocated()) {
             long generation = damage.generation();
             // a pin that cannot be listed, or whose codec is missing, may need the block too
             AtomicBoolean decoded = new AtomicBoolean(true);
-            boolean listed = storage.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {
+            boolean listed = repo.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {
                 if (result.codecFault() != null) {
                     decoded.set(false);
                 }
@@ -206,18 +206,18 @@ public final class RepairScheduler implements DamageRegistry.Listener, AutoClose
     }
 
     /** A round tries every damaged pin once, so that pins which nobody can supply do not starve the others. */
-    private void startRepairs(NodeRepo storage) {
+    private void startRepairs(NodeRepo repo) {
         while (repairing.size() < MAX_REPAIRS && (inRound || roundWanted)) {
             if (!inRound) {
                 roundWanted = false;
             }
-            Cid next = storage.damage().pinAfter(roundPosition);
+            Cid next = repo.damage().pinAfter(roundPosition);
             roundPosition = next;
             inRound = next != null;
             if (next != null && repairing.add(next)) {
-                run("repairing pin " + next, () -> storage.pinner().repairInBackground(next), () -> {
+                run("repairing pin " + next, () -> repo.pinner().repairInBackground(next), () -> {
                     repairing.remove(next);
-                    NodeRepo current = storages.get();
+                    NodeRepo current = repos.get();
                     if (current != null) {
                         startRepairs(current);
                     }

@@ -35,13 +35,13 @@ public record ProviderConnector(
         BlockExchange exchange,
         PeerLocator locator,
         @Nullable GatewayFetcher gateways,
-        PrivateAddressGate privateMachines)
+        PrivateAddressGate dialGate)
         implements ProviderSearch.Connector {
     @Override
     public CompletableFuture<Void> reach(Provider provider, Cid wanted) {
         Optional<TrustlessGateway> gateway = gateways == null
                 ? Optional.empty()
-                : TrustlessGateway.of(provider.id(), provider.addresses(), privateMachines);
+                : TrustlessGateway.of(provider.id(), provider.addresses(), dialGate);
         List<Multiaddr> others = libp2pAddresses(provider);
         if (gateways == null || gateway.isEmpty()) {
             return locator.dial(provider.id(), others);

@@ -75,7 +75,7 @@ class PendingPinHoldsTest {
     }
 
     @Test
-    void whatOthersUploadMeanwhileKeepsNothing() throws Exception {
+    void unrelatedUploadsDoNotExtendAHold() throws Exception {
         List<Block> old = TestNode.deepFile(2, 2_000);
         BlockWriter.write(Cursor.of(old), blocks, () -> false);
         executors.advance(Duration.ofMinutes(30));

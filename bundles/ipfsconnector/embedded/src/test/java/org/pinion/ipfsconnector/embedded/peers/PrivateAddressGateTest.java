@@ -45,7 +45,7 @@ class PrivateAddressGateTest {
     }
 
     @Test
-    void namesOfStrangersNeverLeadToPrivateMachines() throws Exception {
+    void untrustedDnsNamesNeverLeadToPrivateAddresses() throws Exception {
         for (String ip : List.of("10.0.0.5", "127.0.0.1", "169.254.169.254", "::1", "fd00::1", "::ffff:10.0.0.5")) {
             assertThat(allows(PEER, NAME, ip)).as(ip).isFalse();
         }

@@ -44,7 +44,7 @@ class GroupSyncTest {
     });
 
     @Test
-    void whoComesAloneSyncsAtOnce() {
+    void aSingleCallerSyncsImmediately() {
         CompletableFuture<Void> alone = requested();
 
         assertThat(alone).isCompleted();
@@ -52,7 +52,7 @@ class GroupSyncTest {
     }
 
     @Test
-    void allWhoComeDuringASyncShareTheNextOne() {
+    void requestsDuringASyncShareTheNextOne() {
         CompletableFuture<Void> second = new CompletableFuture<>();
         CompletableFuture<Void> third = new CompletableFuture<>();
         within.add(() -> {
@@ -71,7 +71,7 @@ class GroupSyncTest {
     }
 
     @Test
-    void aFailedSyncFailsThoseWhoWaitedForItAndNobodyElse() {
+    void aFailedSyncFailsOnlyItsOwnGroup() {
         CompletableFuture<Void> second = new CompletableFuture<>();
         within.add(() -> {
             sync.request(second);

@@ -98,7 +98,7 @@ class ProvideSchedulerTest {
     }
 
     @Test
-    void whatIsThereAtTheFirstStartIsAnnouncedAtOnce() throws Exception {
+    void existingContentIsProvidedAtTheFirstStart() throws Exception {
         List<Block> pinned = TestNode.deepFile(1, 5_000);
         List<Block> loose = TestNode.deepFile(2, 5_000);
         Cid root = pin(pinned);
@@ -141,7 +141,7 @@ class ProvideSchedulerTest {
     }
 
     @Test
-    void everythingIsRenewedBeforeOthersForgetItAndSpreadOverTheTime() throws Exception {
+    void reprovidesAreSpreadOverTheIntervalAndPrecedeExpiry() throws Exception {
         List<Block> pinned = TestNode.deepFile(1, 20_000);
         pin(pinned);
         try (ProvideScheduler announcements = announcements(Strategy.ALL)) {
@@ -166,7 +166,7 @@ class ProvideSchedulerTest {
     }
 
     @Test
-    void aRestartGoesOnWhereTheRoundStopped() throws Exception {
+    void aRestartResumesTheRound() throws Exception {
         List<Block> pinned = TestNode.deepFile(1, 20_000);
         pin(pinned);
         Set<Multihash> first;
@@ -276,7 +276,7 @@ class ProvideSchedulerTest {
     }
 
     @Test
-    void whatNobodyTakesIsTriedAgain() throws Exception {
+    void rejectedKeysAreRetried() throws Exception {
         List<Block> pinned = TestNode.deepFile(1, 5_000);
         failure = "no peer of the DHT is connected";
         try (ProvideScheduler announcements = announcements(Strategy.PINNED)) {

@@ -58,14 +58,14 @@ public final class PinsetChangeQueue {
      * A pin that was added, changed or removed.
      *
      * @param pin the pin
-     * @param gone whether it was removed from the pin set
+     * @param removed whether it was removed from the pin set
      */
-    private record Change(Pin pin, boolean gone) {}
+    private record Change(Pin pin, boolean removed) {}
 
     /** Processes a change, in the lane. */
     @FunctionalInterface
     public interface Processor {
-        void take(Pin pin, boolean gone);
+        void take(Pin pin, boolean removed);
     }
 
     /** {@code changesMissed} is called when changes were dropped or failed, and must be looked up. */
@@ -79,7 +79,7 @@ public final class PinsetChangeQueue {
     }
 
     /** Queues a change without blocking. */
-    public void offer(Pin pin, boolean gone) {
+    public void offer(Pin pin, boolean removed) {
         int count = waiting.incrementAndGet();
         if (count > MAX) {
             missed = true;
@@ -88,7 +88,7 @@ public final class PinsetChangeQueue {
             }
             return;
         }
-        changes.add(new Change(pin, gone));
+        changes.add(new Change(pin, removed));
         if (planned.compareAndSet(false, true) || count == FLUSH_SIZE) {
             try {
                 lane.execute(this::drain);
@@ -144,7 +144,7 @@ public final class PinsetChangeQueue {
 
     private void take(Change change) {
         try {
-            taker.take(change.pin, change.gone);
+            taker.take(change.pin, change.removed);
         } catch (RuntimeException e) { // one failure must not block the other changes
             missed = true;
             log.warn(

@@ -73,21 +73,22 @@ public final class OperationTable {
      * Queues a pin.
      *
      * @param attempts the number of earlier attempts
-     * @param asked whether it is a new request, which takes precedence over automatic retries
+     * @param requested whether it is a new request, which takes precedence over automatic retries
      */
-    public Outcome pin(Pin pin, int attempts, boolean asked, Instant now) {
+    public Outcome pin(Pin pin, int attempts, boolean requested, Instant now) {
         boolean priority = isPriority(pin, attempts, settings.get(), now);
-        OperationQueue line = asked ? priority ? priorityNew : normalNew : priority ? priorityRetried : normalRetried;
+        OperationQueue queue =
+                requested ? priority ? priorityNew : normalNew : priority ? priorityRetried : normalRetried;
         TrackerOperation operation =
                 new TrackerOperation(pin.cid(), TrackerOperation.Kind.PIN, priority, attempts, now.toEpochMilli());
-        Outcome outcome = add(operation, line);
+        Outcome outcome = add(operation, queue);
         TrackerOperation known = byCid.get(pin.cid());
         if (outcome == Outcome.DUPLICATE
-                && asked
+                && requested
                 && known != null
                 && (known.isIn(priorityRetried) || known.isIn(normalRetried))) {
             known.dequeue();
-            line.add(known);
+            queue.add(known);
         }
         count();
         return outcome;
@@ -108,7 +109,7 @@ public final class OperationTable {
                 && attempts <= settings.priorityPinMaxRetries();
     }
 
-    private Outcome add(TrackerOperation operation, OperationQueue line) {
+    private Outcome add(TrackerOperation operation, OperationQueue queue) {
         TrackerOperation before = byCid.get(operation.cid());
         if (before != null && before.kind() == operation.kind()) {
             return Outcome.DUPLICATE;
@@ -119,13 +120,13 @@ public final class OperationTable {
             end(before);
             before.cancel();
         }
-        if (line.size() >= settings.get().maxPinQueueSize()) {
+        if (queue.size() >= settings.get().maxPinQueueSize()) {
             return Outcome.FULL;
         }
-        if (line.size() >= MAX_IN_MEMORY && !mustWait) {
+        if (queue.size() >= MAX_IN_MEMORY && !mustWait) {
             return Outcome.DEFERRED;
         }
-        line.add(operation);
+        queue.add(operation);
         byCid.put(operation.cid(), operation);
         return Outcome.QUEUED;
     }
@@ -155,8 +156,8 @@ public final class OperationTable {
 
     /** Returns the next pin among the heads of the queues that was started fewer times than {@code turns}, or null. */
     public @Nullable TrackerOperation firstPin(int turns) {
-        for (OperationQueue line : pins) {
-            TrackerOperation first = line.first();
+        for (OperationQueue queue : pins) {
+            TrackerOperation first = queue.first();
             if (first != null && first.turns() < turns) {
                 return first;
             }
@@ -211,9 +212,9 @@ public final class OperationTable {
     private void count() {
         int count = 0;
         long since = Long.MAX_VALUE;
-        for (OperationQueue line : pins) {
-            count += line.size();
-            TrackerOperation first = line.first();
+        for (OperationQueue queue : pins) {
+            count += queue.size();
+            TrackerOperation first = queue.first();
             since = first == null ? since : Math.min(since, first.sinceMillis());
         }
         queuedPins = count;

@@ -97,23 +97,23 @@ public final class TrackerOperation {
     }
 
     /** Records the queue that contains this operation, and its position. */
-    void enqueuedIn(OperationQueue where, long place) {
-        queue = where;
-        number = place;
+    void enqueuedIn(OperationQueue target, long position) {
+        queue = target;
+        number = position;
     }
 
     /** Removes this operation from its queue, if it is in one. */
     void dequeue() {
-        OperationQueue where = queue;
-        if (where != null) {
-            where.remove(number);
+        OperationQueue target = queue;
+        if (target != null) {
+            target.remove(number);
             queue = null;
         }
     }
 
     /** Whether this operation is in the given queue. */
-    boolean isIn(OperationQueue where) {
-        return where.equals(queue);
+    boolean isIn(OperationQueue target) {
+        return target.equals(queue);
     }
 
     /** Sets the future that is cancelled with this operation. */

@@ -35,12 +35,12 @@ public final class OperationObserver {
         this.part = part;
     }
 
-    public void add(OperationListener came) {
-        listeners.add(came);
+    public void add(OperationListener listener) {
+        listeners.add(listener);
     }
 
-    public void remove(OperationListener gone) {
-        listeners.remove(gone);
+    public void remove(OperationListener listener) {
+        listeners.remove(listener);
     }
 
     /** Starts a call. An exception from the connector becomes a failed future. */

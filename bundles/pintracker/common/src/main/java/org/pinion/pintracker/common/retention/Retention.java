@@ -65,7 +65,7 @@ public final class Retention {
      * @param state the pin set
      * @param store holds the index
      * @param replicas asks the allocated peers
-     * @param changesTakenUp completes when the tracker has processed all changes of the pin set so far
+     * @param changesProcessed completes when the tracker has processed all changes of the pin set so far
      * @param release unpins a copy
      */
     public record Dependencies(
@@ -76,12 +76,12 @@ public final class Retention {
             Part<PinState> state,
             Part<Datastore> store,
             Part<ReplicaCheck> replicas,
-            Supplier<CompletableFuture<Void>> changesTakenUp,
+            Supplier<CompletableFuture<Void>> changesProcessed,
             Consumer<Cid> release) {}
 
-    public Retention(Dependencies means) {
-        this.dependencies = means;
-        index = new RetentionIndex(means.store);
+    public Retention(Dependencies dependencies) {
+        this.dependencies = dependencies;
+        index = new RetentionIndex(dependencies.store);
     }
 
     /** The retained CIDs. Any thread may read them. */
@@ -180,7 +180,8 @@ public final class Retention {
             }
             replicas.isReplicated(pin)
                     .exceptionally(failure -> false)
-                    .thenCompose(replicated -> dependencies.changesTakenUp.get().thenApply(seen -> replicated))
+                    .thenCompose(
+                            replicated -> dependencies.changesProcessed.get().thenApply(seen -> replicated))
                     .thenAccept(replicated -> dependencies.lane.executeAlways(() -> answered(pin, replicated, done)));
         } catch (RuntimeException e) {
             checks.remove(cid);

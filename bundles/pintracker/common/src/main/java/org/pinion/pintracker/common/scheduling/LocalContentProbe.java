@@ -45,7 +45,7 @@ final class LocalContentProbe {
     private final Supplier<@Nullable IpfsConnector> ipfs;
     private final Runnable found;
     private final BooleanSupplier admitted;
-    private int asked;
+    private int inFlight;
 
     /**
      * {@code found} is called when a pin was moved to the front; {@code admitted} rate-limits the probes, see
@@ -73,13 +73,13 @@ final class LocalContentProbe {
 
     /** Probes the queued pins that have not been probed yet. */
     void probeQueued() {
-        while (asked < MAX_PROBES && ipfs.get() instanceof PinProgress node) {
+        while (inFlight < MAX_PROBES && ipfs.get() instanceof PinProgress node) {
             TrackerOperation next =
                     operations.hasUnseenPin() && admitted.getAsBoolean() ? operations.unseenPin() : null;
             if (next == null) {
                 return;
             }
-            asked++;
+            inFlight++;
             ask(node, next);
         }
     }
@@ -109,7 +109,7 @@ final class LocalContentProbe {
     }
 
     private void probeEnded() {
-        asked--;
+        inFlight--;
         probeQueued();
     }
 }

@@ -48,7 +48,7 @@ public final class PinScheduler {
      *
      * @param lane the tracker's lane
      * @param clock the wall clock
-     * @param duty decides which pins this peer must hold
+     * @param assignment decides which pins this peer must hold
      * @param operations the queued operations
      * @param listener notified of status changes
      * @param concurrentPins the current value of {@code concurrent_pins}
@@ -61,7 +61,7 @@ public final class PinScheduler {
     public record Dependencies(
             Lane lane,
             InstantSource clock,
-            PinAssignment duty,
+            PinAssignment assignment,
             OperationTable operations,
             StatusListener listener,
             IntSupplier concurrentPins,
@@ -77,11 +77,16 @@ public final class PinScheduler {
         void pin(IpfsConnector node, TrackerOperation operation, Pin pin);
     }
 
-    public PinScheduler(Dependencies means) {
-        this.dependencies = means;
-        operations = means.operations;
+    public PinScheduler(Dependencies dependencies) {
+        this.dependencies = dependencies;
+        operations = dependencies.operations;
         probe = new LocalContentProbe(
-                means.lane, means.clock, operations, means.ipfs, means.dispatch, this::isAdmitted);
+                dependencies.lane,
+                dependencies.clock,
+                operations,
+                dependencies.ipfs,
+                dependencies.dispatch,
+                this::isAdmitted);
     }
 
     /** Starts as many pins as the slots and the throttle allow. */
@@ -98,7 +103,7 @@ public final class PinScheduler {
                 plan(PinThrottle.INTERVAL);
                 break;
             }
-            TrackerOperation last = turn.givesWay();
+            TrackerOperation last = turn.preempted();
             if (last != null) {
                 slots.end(last);
                 operations.preempt(last, now);
@@ -146,7 +151,7 @@ public final class PinScheduler {
             dependencies.unread.run();
             return;
         }
-        if (pin == null || dependencies.duty.isElsewhere(pin)) {
+        if (pin == null || dependencies.assignment.isElsewhere(pin)) {
             operations.end(operation); // it was removed or reallocated while it was queued
             return;
         }

@@ -48,9 +48,9 @@ public final class PinSlots {
      * A scheduling decision.
      *
      * @param begins the pin to start
-     * @param givesWay the running pin to preempt for it; null if a slot is free
+     * @param preempted the running pin to preempt for it; null if a slot is free
      */
-    record Turn(TrackerOperation begins, @Nullable TrackerOperation givesWay) {}
+    record Turn(TrackerOperation begins, @Nullable TrackerOperation preempted) {}
 
     void begin(TrackerOperation pin) {
         running.add(pin);
@@ -71,12 +71,12 @@ public final class PinSlots {
      * Determines which running pins are stalled.
      *
      * @param waits returns how long the pin of a CID has waited for a block
-     * @param patience the wait after which a pin counts as stalled
+     * @param stallTime the wait after which a pin counts as stalled
      */
-    void findStalled(Function<Cid, Duration> waits, Duration patience) {
+    void findStalled(Function<Cid, Duration> waits, Duration stallTime) {
         stalled.clear();
         for (TrackerOperation pin : running) {
-            if (waits.apply(pin.cid()).compareTo(patience) >= 0) {
+            if (waits.apply(pin.cid()).compareTo(stallTime) >= 0) {
                 stalled.add(pin);
             }
         }

@@ -77,7 +77,7 @@ public final class ShareLimiter {
      *
      * @param log the tracker's logger
      * @param lane the tracker's lane
-     * @param duty receives the highest rank to hold
+     * @param assignment receives the highest rank to hold
      * @param pinned lists the CIDs that this peer has pinned after a CID, or all if it is null
      * @param pinnedCount the number of those CIDs
      * @param store stores the weights
@@ -89,7 +89,7 @@ public final class ShareLimiter {
     public record Dependencies(
             Logger log,
             Lane lane,
-            PinAssignment duty,
+            PinAssignment assignment,
             Function<@Nullable Cid, Cursor<Cid>> pinned,
             LongSupplier pinnedCount,
             Part<Datastore> store,
@@ -98,8 +98,8 @@ public final class ShareLimiter {
             BooleanSupplier isIdle,
             Runnable changed) {}
 
-    public ShareLimiter(Dependencies means) {
-        this.dependencies = means;
+    public ShareLimiter(Dependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     /** Applies a changed share or a replaced datastore. */
@@ -136,7 +136,7 @@ public final class ShareLimiter {
 
     /** Weighs the existing pins in batches. */
     private void weighAfter(@Nullable Cid after) {
-        FollowerShare asked = share;
+        FollowerShare weighed = share;
         Cid last = null;
         List<CompletionStage<?>> some = new ArrayList<>();
         try (Cursor<Cid> pinned = dependencies.pinned.apply(after)) {
@@ -149,7 +149,7 @@ public final class ShareLimiter {
         CompletableFuture.allOf(
                         some.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> dependencies.lane.executeAlways(() -> {
-                    if (!asked.equals(share) || !weighing) {
+                    if (!weighed.equals(share) || !weighing) {
                         return;
                     }
                     if (end != null) {
@@ -157,7 +157,7 @@ public final class ShareLimiter {
                         return;
                     }
                     weighing = false;
-                    keep(dependencies.duty.highest());
+                    keep(dependencies.assignment.highest());
                     scheduleAdjust();
                 }));
     }
@@ -246,7 +246,7 @@ public final class ShareLimiter {
 
     /** Stores the weight of a pin and returns the difference from its previous weight. */
     private long change(Datastore store, Cid cid, long weight) {
-        byte[] key = key(dependencies.duty.rank(cid), cid);
+        byte[] key = key(dependencies.assignment.rank(cid), cid);
         byte[] old = store.get(Space.TRACKER, key);
         long before = old == null ? 0 : ByteBuffer.wrap(old).getLong();
         if (before != weight) {
@@ -276,11 +276,11 @@ public final class ShareLimiter {
         try {
             if (held > share.most()) {
                 take(lastThatFits(store));
-            } else if (dependencies.duty.highest() != PinAssignment.ALL
+            } else if (dependencies.assignment.highest() != PinAssignment.ALL
                     && held < FULL * share.most()
                     && dependencies.isIdle.getAsBoolean()) {
                 double more = held == 0 ? MOST_AT_ONCE : Math.min(MOST_AT_ONCE, AIM * share.most() / held);
-                take(rank(part(dependencies.duty.highest()) * more));
+                take(rank(part(dependencies.assignment.highest()) * more));
                 scheduleAdjust();
             }
         } catch (ClusterException e) {
@@ -289,13 +289,13 @@ public final class ShareLimiter {
     }
 
     private void take(long highest) {
-        if (highest == dependencies.duty.highest()) {
+        if (highest == dependencies.assignment.highest()) {
             return;
         }
         if (!share.isAll()) {
             keep(highest);
         }
-        dependencies.duty.highest(highest);
+        dependencies.assignment.highest(highest);
         dependencies.changed.run();
     }
 

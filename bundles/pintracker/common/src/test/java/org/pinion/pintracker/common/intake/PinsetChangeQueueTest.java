@@ -52,7 +52,7 @@ class PinsetChangeQueueTest {
     }
 
     @Test
-    void oneTaskTakesUpAllThatWaitsInOrder() {
+    void oneTaskProcessesAllQueuedChangesInOrder() {
         executors.pause();
         intake.offer(everywhere(1), false);
         intake.offer(everywhere(2), true);
@@ -62,7 +62,7 @@ class PinsetChangeQueueTest {
     }
 
     @Test
-    void whatComesMeanwhileHasTheNextTurn() {
+    void aChangeDuringARunGetsTheNextRun() {
         executors.pause();
         intake.offer(everywhere(7), false);
         executors.runOne();
@@ -72,7 +72,7 @@ class PinsetChangeQueueTest {
     }
 
     @Test
-    void aChangeThatFailsIsLookedUpAndHoldsUpNoOther() {
+    void aFailedChangeRequestsACatchUpAndBlocksNoOther() {
         executors.pause();
         IntStream.rangeClosed(12, 15).forEach(number -> intake.offer(everywhere(number), false));
         executors.run();
@@ -80,7 +80,7 @@ class PinsetChangeQueueTest {
     }
 
     @Test
-    void changesThatDoNotFitAreLookedUpOnceWhenTheOthersWereTakenUp() {
+    void anOverflowRequestsOneCatchUpAfterTheQueueIsDrained() {
         executors.pause();
         IntStream.range(0, PinsetChangeQueue.MAX + 5).forEach(number -> intake.offer(everywhere(20 + number), false));
         assertThat(seen).isEmpty();

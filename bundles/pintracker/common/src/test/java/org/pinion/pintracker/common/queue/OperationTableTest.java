@@ -79,7 +79,7 @@ class OperationTableTest {
     }
 
     @Test
-    void whatIsTriedAgainByItselfComesBehindWhatNobodyTriedUntilSomebodyAsksForIt() {
+    void automaticRetriesFollowNewPinsUntilTheyAreRequested() {
         operations.pin(everywhere(1), 1, false, NOW);
         operations.pin(everywhere(2), 1, false, NOW);
         operations.pin(everywhere(3), 0, true, NOW);
@@ -91,7 +91,7 @@ class OperationTableTest {
     }
 
     @Test
-    void whatTheNodeHasGoesFirst() {
+    void localContentGoesFirst() {
         pin(1);
         pin(2);
         assertThat(operations.unseenPin().cid()).isEqualTo(cid(1));
@@ -107,7 +107,7 @@ class OperationTableTest {
     }
 
     @Test
-    void whoGivesWayWaitsAgainWithoutAnAttemptMore() {
+    void aPreemptedPinIsRequeuedWithoutCountingAnAttempt() {
         pin(1);
         TrackerOperation first = begin();
         CompletableFuture<Void> work = new CompletableFuture<>();
@@ -124,7 +124,7 @@ class OperationTableTest {
     }
 
     @Test
-    void whatIsCancelledWhileItWaitsLeavesNoTraceInItsQueue() {
+    void aCancelledOperationLeavesItsQueue() {
         for (int i = 0; i < 10; i++) {
             assertThat(pin(1)).isEqualTo(Outcome.QUEUED);
             assertThat(unpin(1)).isEqualTo(Outcome.QUEUED);
@@ -133,7 +133,7 @@ class OperationTableTest {
     }
 
     @Test
-    void theAgeOfTheQueueIsThatOfWhoWaitsLongest() {
+    void theAgeOfTheQueueIsThatOfItsOldestPin() {
         assertThat(operations.longestWait(NOW)).isZero();
         operations.pin(everywhere(1), 0, true, NOW);
         operations.pin(everywhere(2), 0, true, NOW.plusSeconds(20));
@@ -156,7 +156,7 @@ class OperationTableTest {
     }
 
     @Test
-    void whatDoesNotFitIntoMemoryIsLeftExceptWhatUndoesARunningOne() {
+    void excessOperationsAreDeferredUnlessTheyUndoARunningOne() {
         OperationTable many = new OperationTable(() -> new QueueLimits(1_000_000, Duration.ofHours(24), 5));
         for (int i = 0; i <= OperationTable.MAX_IN_MEMORY; i++) {
             many.unpin(cid(i), Kind.UNPIN, 0, NOW);
