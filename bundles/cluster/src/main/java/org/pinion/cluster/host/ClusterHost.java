@@ -195,20 +195,18 @@ public final class ClusterHost {
     }
 
     private void open(ClusterSettings settings) {
-        Routings ways =
-                routings.now(); // Looked up before the host exists; otherwise the listeners would attach them to it a
-        // second
-        // time.
-        LocalDiscoveries nearby = discoveries.now();
+        // Both are looked up before the host exists; otherwise their listeners would attach them a second time.
+        Routings routing = routings.now();
+        LocalDiscoveries discovery = discoveries.now();
         opened = RestartSettings.of(settings);
         openedWith = settings;
         RunningHost open = RunningHost.open(context, dependencies, settings);
         host = open;
         open.configureNatTraversal(config);
-        if (ways != null) {
-            open.route(ways);
+        if (routing != null) {
+            open.route(routing);
         }
-        discover(nearby);
+        discover(discovery);
     }
 
     /** Saves the peerstore, unregisters the services and closes the host. */

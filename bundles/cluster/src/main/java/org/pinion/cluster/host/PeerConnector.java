@@ -325,10 +325,10 @@ public final class PeerConnector implements HostListener {
         known.remove(host.id());
         List<PeerId> order = new ArrayList<>(known);
         Collections.shuffle(order, random);
-        int room = Math.min(MAX_PER_ROUND, Math.max(0, lowWater - connected()));
+        int slots = Math.min(MAX_PER_ROUND, Math.max(0, lowWater - connected()));
         order.stream()
                 .filter(peer -> !isConnected(peer) && hasAddress(peer) && !failures.containsKey(peer))
-                .limit(room)
+                .limit(slots)
                 .forEach(this::requestDial);
         for (PeerId peer : book.peers()) {
             host.peerstore().addAddresses(peer, book.addresses(peer), FILE_TTL);
@@ -355,13 +355,13 @@ public final class PeerConnector implements HostListener {
     private void saveAll() {
         List<String> lines = book.lines();
         for (PeerId peer : host.peerstore().peers()) {
-            boolean stranger = host.peerstore()
+            boolean notAMember = host.peerstore()
                     .info(peer)
                     .filter(info -> !info.protocols().contains(Versions.RPC_PROTOCOL))
                     .isPresent();
             if (!book.contains(peer)
                     && !peer.equals(host.id())
-                    && !stranger
+                    && !notAMember
                     && !removed.contains(peer)
                     && lines.size() < MAX_SAVED) {
                 lines.addAll(PeerAddressBook.lines(peer, host.peerstore().addresses(peer)));

@@ -71,12 +71,12 @@ final class IpfsNodeDialer {
      * Records and dials the node that a member reports. Does nothing if the member does not know its node's addresses
      * yet.
      */
-    void learn(PeerId member, @Nullable IpfsId told) {
-        PeerId id = told == null ? null : told.id();
-        if (told == null || id == null || told.addresses().isEmpty()) {
+    void learn(PeerId member, @Nullable IpfsId reported) {
+        PeerId id = reported == null ? null : reported.id();
+        if (reported == null || id == null || reported.addresses().isEmpty()) {
             return;
         }
-        Node node = new Node(id, dialable(id, told.addresses()));
+        Node node = new Node(id, dialable(id, reported.addresses()));
         nodes.put(member, node);
         unconnected.put(member, 0);
         dial(member, node);

@@ -36,8 +36,8 @@ public final class MembershipModule {
     private final RemovedPeers removedPeers;
     private final PeerRemover remover;
     private final PeersService peers;
-    private final SwarmConnector swarms;
-    private final MemberDiscovery introductions;
+    private final SwarmConnector swarm;
+    private final MemberDiscovery discovery;
 
     /**
      * Starts nothing yet.
@@ -59,8 +59,8 @@ public final class MembershipModule {
         removedPeers = new RemovedPeers(peer, lane);
         remover = new PeerRemover(peer, placement, removedPeers::forget);
         peers = new PeersService(peer, heartbeat.node(), remover, this::joined);
-        swarms = new SwarmConnector(peer, peers);
-        introductions = new MemberDiscovery(peer, peers, heartbeat);
+        swarm = new SwarmConnector(peer, peers);
+        discovery = new MemberDiscovery(peer, peers, heartbeat);
     }
 
     /** {@code wasReady} says whether this peer has ever been ready; one that never was does not leave on shutdown. */
@@ -71,17 +71,17 @@ public final class MembershipModule {
     }
 
     public void start() {
-        introductions.start();
+        discovery.start();
     }
 
     public void peerReady() {
         selfRemoval.checkNow();
-        swarms.start();
+        swarm.start();
         removedPeers.start();
     }
 
     public void partsChanged() {
-        introductions.partsChanged();
+        discovery.partsChanged();
         selfRemoval.partsChanged();
     }
 
@@ -89,12 +89,12 @@ public final class MembershipModule {
         heartbeat.assumeAlive(other);
         heartbeat.publishAllNow();
         recoverPins.run();
-        swarms.joined();
+        swarm.joined();
     }
 
     public void close() {
-        introductions.close();
-        swarms.close();
+        discovery.close();
+        swarm.close();
         remover.close();
         lane.close();
     }

@@ -129,8 +129,8 @@ final class PeersService implements Peers {
         // Peers with another secret cannot be members, but this list is where an operator looks for a missing peer.
         if (this.host.now() instanceof RoutedHost routed) {
             routed.secretMismatches()
-                    .forEach((stranger, reason) -> answers.putIfAbsent(
-                            stranger, CompletableFuture.completedFuture(PeerInfo.failed(stranger, reason))));
+                    .forEach((peer, reason) -> answers.putIfAbsent(
+                            peer, CompletableFuture.completedFuture(PeerInfo.failed(peer, reason))));
         }
         return new Answers(answers.values().iterator());
     }
