@@ -49,8 +49,19 @@ export function alertText(alert) {
   return /\s/.test(alert.value) ? alert.value : alert.name === 'ping' ? 'unreachable' : `its metric ${alert.name} has expired`;
 }
 
+/**
+ * The text of an event that another bundle published: its message, or else all of its fields.
+ *
+ * @param {Object<string, *>} fields
+ * @returns {string}
+ */
+function fieldsText(fields) {
+  const text = fields.message ?? Object.entries(fields).map(([name, value]) => `${name}=${typeof value === 'object' ? JSON.stringify(value) : value}`).join(' ');
+  return text === '' ? '' : `: ${text}`;
+}
+
 export function eventRow(event, exactly) {
-  const [drawing, mood, words] = WORDS[event.type]?.(event) ?? ['activity', 'idle', [event.type]];
+  const [drawing, mood, words] = WORDS[event.type]?.(event) ?? ['activity', 'idle', [h('b', null, event.type), fieldsText(event.fields ?? {})]];
   return h('li', {class: 'event', 'data-kind': mood, 'data-type': event.type},
       icon(drawing), h('span', {class: 'what'}, words), h('time', {datetime: event.at, title: event.at}, exactly ? clock(event.at) : ago(event.at)));
 }
