@@ -17,5 +17,14 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.libp2p.api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.exec</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

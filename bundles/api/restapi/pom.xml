@@ -26,10 +26,6 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.pinion</groupId>
-      <artifactId>org.pinion.libp2p.api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.swagger.parser.v3</groupId>
       <artifactId>swagger-parser-v3</artifactId>
       <scope>test</scope>
@@ -42,6 +38,11 @@
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.exec</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.events</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -13,6 +13,12 @@
  */
 package org.pinion.api.restapi;
 
+import static org.pinion.spi.endpoint.ApiSchema.BOOLEAN;
+import static org.pinion.spi.endpoint.ApiSchema.INTEGER;
+import static org.pinion.spi.endpoint.ApiSchema.STRING;
+import static org.pinion.spi.endpoint.ApiSchema.choice;
+import static org.pinion.spi.endpoint.Parameter.query;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -27,11 +33,15 @@ import org.pinion.spi.adder.AddQuery;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.PartSource;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -40,6 +50,43 @@ final class AddRoutes {
     private static final int MAX_ADDS = 64;
     private static final int LINE_BYTES = 1024;
     private static final int MAX_BUFFERED_BYTES = 64 << 20;
+
+    /** They declare no defaults, because generated clients would send them and so override the profile. */
+    private static final List<Parameter> IMPORT_OPTIONS = List.of(
+            query("profile", STRING, "An import profile of Kubo, which sets the defaults below (Pinion)"),
+            query("layout", choice("balanced", "trickle"), "The layout of the DAG of a file"),
+            query("chunker", STRING, "size-N, rabin, rabin-N, rabin-MIN-AVG-MAX or buzhash"),
+            query("raw-leaves", BOOLEAN, "Leaves without a UnixFS wrapper; true with CID version 1"),
+            query("cid-version", INTEGER, "0 or 1; 0 by default"),
+            query("hash", STRING, "The hash function; sha2-256 by default"),
+            query("hidden", BOOLEAN, "No effect, because the client selects the files"),
+            query("recursive", BOOLEAN, "No effect, because the client selects the files"),
+            query("wrap-with-directory", BOOLEAN, "Wraps everything in one directory"),
+            query("progress", BOOLEAN, "Reports progress while a file is read"),
+            query("stream-channels", BOOLEAN, "With false, the response is one JSON array"),
+            query("format", choice("unixfs", "car"), "The format of the parts"),
+            query("local", BOOLEAN, "Stores the blocks only on this peer"),
+            query("no-pin", BOOLEAN, "Stores the blocks without pinning them"),
+            query("nocopy", BOOLEAN, "Not supported: true is refused"),
+            query("shard", BOOLEAN, "Splits the content into shards on several peers"),
+            query("inline", BOOLEAN, "Inlines small blocks into their CIDs (Pinion)"),
+            query("inline-limit", INTEGER, "The largest inlined block in bytes; 32 by default (Pinion)"),
+            query("max-file-links", INTEGER, "The most links of a file node (Pinion)"),
+            query("max-directory-links", INTEGER, "A directory with more entries becomes a HAMT (Pinion)"),
+            query("max-hamt-fanout", INTEGER, "The width of a HAMT (Pinion)"),
+            query("hamt-threshold", INTEGER, "The size in bytes from which a directory is a HAMT (Pinion)"),
+            query("hamt-estimate", choice("links", "block", "disabled"), "How that size is measured (Pinion)"),
+            query("empty-dirs", BOOLEAN, "With false, empty directories are omitted (Pinion)"),
+            query("preserve-mode", BOOLEAN, "Keeps the file modes that the client sends (Pinion)"),
+            query("preserve-mtime", BOOLEAN, "Keeps the modification times that the client sends (Pinion)"),
+            query("file-mode", STRING, "One file mode for all entries (Pinion)"),
+            query("mtime", INTEGER, "One modification time for all entries, in Unix seconds (Pinion)"),
+            query("mtime-nsecs", INTEGER, "The nanoseconds of mtime (Pinion)"));
+
+    private static final ApiSchema FILES = ApiSchema.OBJECT.field(
+            "file",
+            ApiSchema.arrayOf(ApiSchema.BINARY)
+                    .describedAs("One part for each file, directory or link; its filename is its path"));
 
     private final Part<Adder> adder;
     private final Executors executors;
@@ -50,8 +97,15 @@ final class AddRoutes {
         this.executors = executors;
     }
 
-    List<Route> routes() {
-        return List.of(new Route("Add", "POST", "/add", this::limited));
+    List<Endpoint> endpoints() {
+        return List.of(Endpoint.post("Add", "/add", "Adds and pins files, directories or a CAR file")
+                .tag(Tags.REFERENCE)
+                .permission(Permission.ADD)
+                .parameters(IMPORT_OPTIONS)
+                .parameters(CommonParameters.PIN_OPTIONS)
+                .request(new Payload("multipart/form-data", FILES))
+                .response(Payload.lines(Schemas.ADDED_OUTPUT))
+                .raw(this::limited));
     }
 
     /** Slow clients must not take all threads of the API. */

@@ -28,10 +28,12 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -52,10 +54,20 @@ final class BulkRoutes {
         this.executors = executors;
     }
 
-    List<Route> routes() {
+    List<Endpoint> endpoints() {
         return List.of(
-                new Route("BulkPin", "POST", "/bulk/pin", exchange -> run(exchange, true)),
-                new Route("BulkUnpin", "POST", "/bulk/unpin", exchange -> run(exchange, false)));
+                Endpoint.post("BulkPin", "/bulk/pin", "Pins many CIDs and returns one result for each line")
+                        .tag(Tags.PINION)
+                        .permission(Permission.ADD)
+                        .request(Payload.lines(Schemas.BULK_ITEM))
+                        .response(Payload.lines(Schemas.BULK_RESULT))
+                        .raw(exchange -> run(exchange, true)),
+                Endpoint.post("BulkUnpin", "/bulk/unpin", "Unpins many CIDs and returns one result for each line")
+                        .tag(Tags.PINION)
+                        .permission(Permission.WRITE)
+                        .request(Payload.lines(Schemas.BULK_ITEM))
+                        .response(Payload.lines(Schemas.BULK_RESULT))
+                        .raw(exchange -> run(exchange, false)));
     }
 
     /** A line under way. */

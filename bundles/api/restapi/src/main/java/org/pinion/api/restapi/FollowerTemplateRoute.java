@@ -13,16 +13,17 @@
  */
 package org.pinion.api.restapi;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.FollowerTemplate;
 import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.HttpSettings;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -36,15 +37,20 @@ final class FollowerTemplateRoute {
             List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via");
 
     private final Part<FollowerTemplates> templates;
-    private final Supplier<HttpSettings> settings;
 
-    FollowerTemplateRoute(Parts parts, Supplier<HttpSettings> settings) {
+    FollowerTemplateRoute(Parts parts) {
         this.templates = parts.of(FollowerTemplates.class);
-        this.settings = settings;
     }
 
-    Route route() {
-        return new Route("FollowerTemplate", "POST", "/config/follower-template", this::handle);
+    Endpoint endpoint() {
+        return Endpoint.post(
+                        "FollowerTemplate",
+                        "/config/follower-template",
+                        "Returns the service.json for followers, which contains the cluster secret")
+                .tag(Tags.PINION)
+                .permission(Permission.ADMIN)
+                .response(Payload.json(Schemas.FOLLOWER_TEMPLATE))
+                .raw(this::handle);
     }
 
     private CompletionStage<Void> handle(Exchange exchange) {
@@ -52,12 +58,17 @@ final class FollowerTemplateRoute {
         if (request.header("origin").isPresent()) {
             throw forbidden("is never sent to a web page; use ipfs-cluster-ctl follower-template");
         }
-        if (settings.get().credentials().isEmpty() && !isLocal(request)) {
+        if (!(exchange instanceof InProcessExchange) && !isAuthenticated(exchange) && !isLocal(request)) {
             throw forbidden("this API has no basic_auth_credentials; run ipfs-cluster-ctl follower-template on the"
                     + " peer's machine, against a loopback address or a Unix socket and not through a proxy");
         }
         exchange.header("Cache-Control", "no-store");
         return Replies.later(exchange, templates.call(FollowerTemplates::create), FollowerTemplateRoute::write);
+    }
+
+    /** The server issues tokens only to callers whose credentials it has checked. */
+    private static boolean isAuthenticated(Exchange exchange) {
+        return exchange.token(Duration.ofSeconds(1)).isPresent();
     }
 
     /**

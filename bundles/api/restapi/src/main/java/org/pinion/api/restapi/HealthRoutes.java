@@ -28,12 +28,16 @@ import org.pinion.spi.cluster.Components.Row;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -55,24 +59,79 @@ final class HealthRoutes {
         troubles = parts.of(ClusterHealth.class);
     }
 
-    List<Route> routes() {
+    List<Endpoint> endpoints() {
         return List.of(
-                new Route("RepoGC", "POST", "/ipfs/gc", this::collect),
-                new Route(
-                        "ConnectionGraph",
-                        "GET",
-                        "/health/graph",
-                        exchange -> Replies.later(exchange, peers.call(all -> all.graph()), JsonRecords::graph)),
-                new Route("Alerts", "GET", "/health/alerts", this::alerts),
-                new Route("Bandwidth", "GET", "/health/bandwidth", this::bandwidth),
-                new Route("Components", "GET", "/health/components", this::components),
-                new Route("HealthOfCluster", "GET", "/health/cluster", this::cluster),
-                new Route("Raft", "GET", "/health/raft", this::raft),
-                new Route("Metrics", "GET", "/monitor/metrics/{name}", this::metrics),
-                new Route("MetricNames", "GET", "/monitor/metrics", this::names),
-                new Route("GetToken", "POST", "/token", this::token),
-                new Route("Ready", "GET", "/health/ready", this::ready),
-                new Route("Health", "GET", "/health", (NonBlockingHandler) Replies::empty));
+                Endpoint.post("RepoGC", "/ipfs/gc", "Runs garbage collection on the IPFS nodes")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.ADMIN)
+                        .parameters(CommonParameters.LOCAL)
+                        .response(Payload.json(Schemas.GLOBAL_REPO_GC))
+                        .raw(this::collect),
+                Endpoint.get(
+                                "ConnectionGraph",
+                                "/health/graph",
+                                "Returns the connections between peers and between IPFS nodes")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.CONNECT_GRAPH))
+                        .raw(exchange -> Replies.later(exchange, peers.call(all -> all.graph()), JsonRecords::graph)),
+                Endpoint.get("Alerts", "/health/alerts", "Lists the latest alerts, newest first")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.json(ApiSchema.arrayOf(Schemas.ALERT)))
+                        .raw(this::alerts),
+                Endpoint.get("Bandwidth", "/health/bandwidth", "Returns the traffic of the cluster network by protocol")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.BANDWIDTH_BY_PROTOCOL))
+                        .raw(this::bandwidth),
+                Endpoint.get(
+                                "Components",
+                                "/health/components",
+                                "Lists the components with their states, and missing ones")
+                        .tag(Tags.PINION)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.READINESS))
+                        .raw(this::components),
+                Endpoint.get("HealthOfCluster", "/health/cluster", "Lists current and resolved problems of all peers")
+                        .tag(Tags.PINION)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.CLUSTER_HEALTH))
+                        .raw(this::cluster),
+                Endpoint.get("Raft", "/health/raft", "Returns the Raft leader and each member's lag; 404 with CRDT")
+                        .tag(Tags.PINION)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.QUORUM))
+                        .raw(this::raft),
+                Endpoint.get("Metrics", "/monitor/metrics/{name}", "Lists every peer's current value of a metric")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .parameters(Parameter.path("name", "The name of the metric"))
+                        .response(Payload.json(ApiSchema.arrayOf(Schemas.METRIC)))
+                        .raw(this::metrics),
+                Endpoint.get("MetricNames", "/monitor/metrics", "Lists the names of the metrics")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.json(ApiSchema.arrayOf(ApiSchema.STRING)))
+                        .raw(this::names),
+                Endpoint.post("GetToken", "/token", "Issues a bearer token for the caller")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .parameters(Parameter.query(
+                                "expire-in",
+                                ApiSchema.STRING,
+                                "Its lifetime, such as 1h30m; unlimited by default (Pinion)"))
+                        .response(Payload.json(Schemas.TOKEN))
+                        .raw(this::token),
+                Endpoint.get("Ready", "/health/ready", "Readiness probe: 200 when the peer is ready, else 503")
+                        .tag(Tags.PINION)
+                        .permission(Permission.NONE)
+                        .response(Payload.json(Schemas.READY))
+                        .raw(this::ready),
+                Endpoint.get("Health", "/health", "Liveness probe: 204 while the peer serves requests")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.NONE)
+                        .raw((NonBlockingHandler) Replies::empty));
     }
 
     /** A token for who asks; with a lifetime of our own parameter's, else as long as the password. */

@@ -13,17 +13,10 @@
  */
 package org.pinion.api.restapi;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -71,8 +64,14 @@ final class Legacy implements HttpApi {
                         route.name(),
                         route.method(),
                         route.path(),
-                        exchange -> route.handler().handle(new Marked(exchange, MEDIA_TYPE))))
+                        route.access(),
+                        exchange -> route.handler().handle(accepting(exchange, MEDIA_TYPE))))
                 .toList();
+    }
+
+    @Override
+    public long routesRevision() {
+        return api.routesRevision();
     }
 
     @Override
@@ -82,78 +81,12 @@ final class Legacy implements HttpApi {
 
     /** The same exchange, whose request does not ask for the old shapes. */
     static Exchange unwanted(Exchange exchange) {
-        return isWanted(exchange) ? new Marked(exchange, "application/json") : exchange;
+        return isWanted(exchange) ? accepting(exchange, "application/json") : exchange;
     }
 
-    /** An exchange whose request accepts that type. */
-    private record Marked(Exchange exchange, String type) implements Exchange {
-        @Override
-        public Request request() {
-            Request request = exchange.request();
-            Map<String, List<String>> headers = new HashMap<>(request.headers());
-            headers.put("accept", List.of(type));
-            return new Request(
-                    request.method(),
-                    request.path(),
-                    request.variables(),
-                    request.query(),
-                    headers,
-                    request.rawTarget(),
-                    request.remote());
-        }
-
-        @Override
-        public InputStream body() throws IOException {
-            return exchange.body();
-        }
-
-        @Override
-        public CompletionStage<Optional<ByteBuffer>> read() {
-            return exchange.read();
-        }
-
-        @Override
-        public Exchange status(int status) {
-            exchange.status(status);
-            return this;
-        }
-
-        @Override
-        public Exchange header(String name, String value) {
-            exchange.header(name, value);
-            return this;
-        }
-
-        @Override
-        public Exchange announceTrailer(String name) {
-            exchange.announceTrailer(name);
-            return this;
-        }
-
-        @Override
-        public Exchange trailer(String name, String value) {
-            exchange.trailer(name, value);
-            return this;
-        }
-
-        @Override
-        public CompletionStage<Void> write(ByteBuffer data) {
-            return exchange.write(data);
-        }
-
-        @Override
-        public boolean isCommitted() {
-            return exchange.isCommitted();
-        }
-
-        @Override
-        public Optional<String> token(@Nullable Duration lifetime) {
-            return exchange.token(lifetime);
-        }
-
-        @Override
-        public void onStop(Runnable task) {
-            exchange.onStop(task);
-        }
+    private static Exchange accepting(Exchange exchange, String type) {
+        Map<String, List<String>> headers = new HashMap<>(exchange.request().headers());
+        headers.put("accept", List.of(type));
+        return new ForwardingExchange(exchange, exchange.request().variables(), headers);
     }
 }

@@ -13,242 +13,174 @@
  */
 package org.pinion.api.restapi;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.pinion.spi.http.Route;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 
 /**
- * The OpenAPI document, made from the routes that serve: paths, methods and variables are theirs, words and schemas stand in
- * {@code openapi.json} by the routes' names.
+ * Generates the OpenAPI document from the declarations of the endpoints.
  *
  * @spec https://spec.openapis.org/oas/v3.1.0
  */
 final class OpenApi {
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final String OPTION = "option-";
-    private static final Pattern VARIABLE = Pattern.compile("\\{([a-z]+)(\\.\\.\\.)?}");
+    private static final String LINES_DESCRIPTION =
+            "One JSON value on each line; the header Content-Type says application/json, as"
+                    + " in IPFS Cluster. A failure after the first line is reported in the trailer X-Stream-Error, or aborts the"
+                    + " connection behind a proxy. With the request header X-Stream-End: record, the body ends with the byte"
+                    + " 0x1E and an object with the key error.";
 
-    private final Map<String, Operation> operations = new LinkedHashMap<>();
-    private final List<String> options = new ArrayList<>();
-    private String components = "{}";
+    private final Map<String, ApiSchema> declared = new HashMap<>();
+    private final Map<String, Object> components = new TreeMap<>();
 
     private OpenApi() {}
 
-    /** What the resource says of a route. */
-    private static final class Operation {
-        private String summary = "";
-        private String answer = "";
-        private @Nullable String body;
-        private boolean ours;
-        private boolean open;
-        private boolean options;
-        private final List<String> query = new ArrayList<>();
+    static Endpoint endpoint(Supplier<List<Endpoint>> endpoints) {
+        return Endpoint.get("OpenApi", "/openapi.json", "Describes this API in OpenAPI 3.1")
+                .tag(Tags.PINION)
+                .permission(Permission.READ)
+                .response(Payload.json(ApiSchema.OBJECT))
+                .json(call -> new OpenApi().document(endpoints.get()));
     }
 
-    /**
-     * The document.
-     *
-     * @param routes the routes that serve
-     * @param version of this program
-     * @throws IllegalStateException if a route is not described, or what is described is no route
-     */
-    static byte[] of(List<Route> routes, String version) {
-        try {
-            OpenApi api = new OpenApi();
-            api.load();
-            return api.write(routes, version);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private Map<String, Object> document(List<Endpoint> endpoints) {
+        Map<String, Object> error = object("description", "The request failed", "content", json(Schemas.ERROR));
+        Map<String, Map<String, Object>> paths = new TreeMap<>();
+        // Backwards, so that a built-in schema keeps its name if a contributed one has the same.
+        for (int i = endpoints.size() - 1; i >= 0; i--) {
+            Endpoint endpoint = endpoints.get(i);
+            paths.computeIfAbsent(endpoint.path().replace("...}", "}"), path -> new TreeMap<>())
+                    .put(endpoint.method().toLowerCase(Locale.ROOT), operation(endpoint, endpoints));
         }
+        Map<String, Object> schemes = object(
+                "basic", object("type", "http", "scheme", "basic"),
+                "bearer", object("type", "http", "scheme", "bearer", "bearerFormat", "JWT"));
+        return object(
+                "openapi", "3.1.0",
+                "info", object("title", "Pinion: the REST API of a cluster peer", "version", Versions.FULL),
+                "security", List.of(Map.of(), Map.of("basic", List.of()), Map.of("bearer", List.of())),
+                "paths", paths,
+                "components",
+                        object("schemas", components, "responses", Map.of("Error", error), "securitySchemes", schemes));
     }
 
-    private void load() throws IOException {
-        try (InputStream in = OpenApi.class.getResourceAsStream("openapi.json");
-                JsonParser parser = JSON.createParser(in)) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                parser.nextToken();
-                if (name.equals("operations")) {
-                    while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                        String route = parser.currentName();
-                        parser.nextToken();
-                        operations.put(route, operation(parser));
-                    }
-                } else {
-                    components = copy(parser);
-                }
-            }
+    private Map<String, Object> operation(Endpoint endpoint, List<Endpoint> all) {
+        Map<String, Object> operation = object(
+                "operationId", operationId(endpoint, all),
+                "summary", endpoint.summary(),
+                "tags", List.of(endpoint.tag()),
+                "x-permission", endpoint.permission(),
+                "parameters",
+                        endpoint.parameters().stream().map(this::parameter).toList());
+        if (endpoint.permission() == Permission.NONE) {
+            operation.put("security", List.of());
         }
-        try (JsonParser parser = JSON.createParser(components)) {
-            while (parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.FIELD_NAME
-                        && parser.currentName().startsWith(OPTION)) {
-                    options.add(parser.currentName());
-                }
-            }
+        if (!endpoint.request().isNone()) {
+            operation.put("requestBody", object("required", true, "content", requestContent(endpoint.request())));
         }
-    }
-
-    private static String copy(JsonParser parser) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
-            out.copyCurrentStructure(parser);
-        }
-        return text.toString();
-    }
-
-    private static Operation operation(JsonParser parser) throws IOException {
-        Operation operation = new Operation();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String name = parser.currentName();
-            parser.nextToken();
-            switch (name) {
-                case "summary" -> operation.summary = parser.getText();
-                case "answer" -> operation.answer = parser.getText();
-                case "body" -> operation.body = parser.getText();
-                case "ours" -> operation.ours = parser.getBooleanValue();
-                case "open" -> operation.open = parser.getBooleanValue();
-                case "options" -> operation.options = parser.getBooleanValue();
-                case "query" -> {
-                    while (parser.nextToken() != JsonToken.END_ARRAY) {
-                        operation.query.add(parser.getText());
-                    }
-                }
-                default -> throw new IllegalStateException("openapi.json has an unknown field " + name);
-            }
-        }
+        operation.put("responses", responses(endpoint.response()));
         return operation;
     }
 
-    private byte[] write(List<Route> routes, String version) throws IOException {
-        Map<String, List<Route>> paths = new LinkedHashMap<>();
-        routes.forEach(route -> paths.computeIfAbsent(
-                        VARIABLE.matcher(route.path()).replaceAll("{$1}"), path -> new ArrayList<>())
-                .add(route));
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = JSON.createGenerator(bytes)) {
-            out.writeStartObject();
-            out.writeStringField("openapi", "3.1.0");
-            out.writeObjectFieldStart("info");
-            out.writeStringField("title", "Pinion: the REST API of a cluster peer");
-            out.writeStringField("version", version);
-            out.writeEndObject();
-            raw(out, "security", "[{},{\"basic\":[]},{\"bearer\":[]}]");
-            out.writeObjectFieldStart("paths");
-            for (Map.Entry<String, List<Route>> path : paths.entrySet()) {
-                out.writeObjectFieldStart(path.getKey());
-                for (Route route : path.getValue()) {
-                    out.writeObjectFieldStart(route.method().toLowerCase(Locale.ROOT));
-                    write(out, route, described(route.name()));
-                    out.writeEndObject();
-                }
-                out.writeEndObject();
+    /** The endpoints for IPFS, IPNS and IPLD paths share one route name, as in IPFS Cluster. */
+    private static String operationId(Endpoint endpoint, List<Endpoint> all) {
+        boolean shared =
+                all.stream().filter(one -> one.name().equals(endpoint.name())).count() > 1;
+        return shared
+                ? endpoint.name() + "-"
+                        + PathPattern.of(endpoint.path()).segments().get(1)
+                : endpoint.name();
+    }
+
+    private Map<String, Object> parameter(Parameter parameter) {
+        Map<String, Object> json = object(
+                "name", parameter.name(),
+                "in", parameter.location(),
+                "description", parameter.description(),
+                "required", parameter.required(),
+                "schema", resolve(parameter.schema()));
+        if (parameter.schema().type().equals("object")) {
+            json.putAll(object("style", "form", "explode", true));
+        }
+        return json;
+    }
+
+    /** The server ignores the media type of uploaded lines, and generators can send this one. */
+    private Map<String, Object> requestContent(Payload request) {
+        return request.isLines()
+                ? content("application/octet-stream", lines(ApiSchema.BINARY, request))
+                : content(request.mediaType(), request.schema());
+    }
+
+    private Map<String, Object> responses(Payload response) {
+        Map<String, Object> responses = new LinkedHashMap<>();
+        if (response.isLines()) {
+            // Generators that do not know NDJSON take the text; as JSON, they would fail at the second line.
+            ApiSchema text = lines(ApiSchema.STRING, response);
+            Map<String, Object> content = content(Payload.LINES, text);
+            content.putAll(content("text/plain", text));
+            responses.put("200", object("description", LINES_DESCRIPTION, "content", content));
+        } else if (!response.isNone()) {
+            responses.put(
+                    "200",
+                    object("description", "Success", "content", content(response.mediaType(), response.schema())));
+        }
+        if (response.isNone() || response.isLines()) {
+            responses.put("204", Map.of("description", "Success, without a body"));
+        }
+        responses.put("default", Map.of("$ref", "#/components/responses/Error"));
+        return responses;
+    }
+
+    private static ApiSchema lines(ApiSchema text, Payload payload) {
+        return text.describedAs("One JSON value on each line")
+                .with("contentMediaType", Payload.LINES)
+                .with("contentSchema", ApiSchema.arrayOf(payload.schema()));
+    }
+
+    private Map<String, Object> json(ApiSchema schema) {
+        return content(Payload.JSON, schema);
+    }
+
+    private Map<String, Object> content(String mediaType, ApiSchema schema) {
+        return object(mediaType, Map.of("schema", resolve(schema)));
+    }
+
+    /** Replaces named schemas by references. A schema whose name another one has taken is written inline. */
+    private Object resolve(Object value) {
+        if (value instanceof ApiSchema schema) {
+            String name = schema.name();
+            if (name.isEmpty() || !declared.computeIfAbsent(name, key -> schema).equals(schema)) {
+                return resolve(schema.keywords());
             }
-            out.writeEndObject();
-            raw(out, "components", components);
-            out.writeEndObject();
+            if (!components.containsKey(name)) {
+                components.put(name, resolve(schema.keywords()));
+            }
+            return Map.of("$ref", "#/components/schemas/" + name);
         }
-        return bytes.toByteArray();
+        if (value instanceof Map<?, ?> map) {
+            Map<Object, Object> resolved = new LinkedHashMap<>();
+            map.forEach((key, item) -> resolved.put(key, resolve(item)));
+            return resolved;
+        }
+        return value instanceof List<?> list ? list.stream().map(this::resolve).toList() : value;
     }
 
-    private Operation described(String name) {
-        Operation operation = operations.get(name);
-        if (operation == null) {
-            throw new IllegalStateException("openapi.json does not describe route " + name);
+    /** A mutable JSON object from alternating keys and values, in their order. */
+    private static Map<String, Object> object(Object... keysAndValues) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            object.put((String) keysAndValues[i], keysAndValues[i + 1]);
         }
-        return operation;
-    }
-
-    private void write(JsonGenerator out, Route route, Operation operation) throws IOException {
-        boolean several = route.path().endsWith("...}");
-        out.writeStringField(
-                "operationId", several ? route.name() + "-" + route.path().split("/")[2] : route.name());
-        out.writeStringField("summary", operation.summary);
-        raw(out, "tags", operation.ours ? "[\"pinion\"]" : "[\"ipfs-cluster\"]");
-        if (operation.open) {
-            raw(out, "security", "[]");
-        }
-        out.writeArrayFieldStart("parameters");
-        Matcher variables = VARIABLE.matcher(route.path());
-        while (variables.find()) {
-            out.writeRawValue("{\"name\":\"" + variables.group(1)
-                    + "\",\"in\":\"path\",\"required\":true,\"schema\":{\"type\":\"string\"}}");
-        }
-        List<String> query = new ArrayList<>(operation.query);
-        if (operation.options) {
-            query.addAll(options);
-        }
-        for (String parameter : query) {
-            out.writeRawValue("{\"$ref\":\"#/components/parameters/" + parameter + "\"}");
-        }
-        out.writeEndArray();
-        String body = operation.body;
-        if (body != null) {
-            raw(out, "requestBody", body(body));
-        }
-        raw(out, "responses", responses(operation.answer));
-    }
-
-    private static String schema(String name) {
-        return "{\"$ref\":\"#/components/schemas/" + name + "\"}";
-    }
-
-    private static String body(String kind) {
-        return switch (kind) {
-            case "multipart" ->
-                "{\"required\":true,\"content\":{\"multipart/form-data\":{\"schema\":{\"type\":\"object\"}}}}";
-            case "PeerAdd" ->
-                "{\"required\":true,\"content\":{\"application/json\":{\"schema\":" + schema(kind) + "}}}";
-            default -> "{\"required\":true,\"content\":{\"application/x-ndjson\":{\"schema\":" + schema(kind) + "}}}";
-        };
-    }
-
-    private static String responses(String answer) {
-        String errors = ",\"default\":{\"$ref\":\"#/components/responses/Error\"}}";
-        int colon = answer.indexOf(':');
-        String kind = colon < 0 ? answer : answer.substring(0, colon);
-        String name = answer.substring(colon + 1);
-        return switch (kind) {
-            case "none" -> "{\"204\":{\"description\":\"Done; no body\"}" + errors;
-            case "lines" ->
-                "{\"200\":{\"description\":\"One object per line; a failure on the way is in the trailer X-Stream-Error,"
-                        + " or aborts the connection behind a proxy. With the header X-Stream-End: record, the byte 0x1E and"
-                        + " an object with the key error end the body\","
-                        + "\"content\":{\"application/json\":{\"schema\":" + schema(name)
-                        + "}}},\"204\":{\"description\":\"Nothing to list; no body\"}" + errors;
-            case "array" ->
-                "{\"200\":{\"description\":\"A list\",\"content\":{\"application/json\":{\"schema\":{\"type\":\"array\",\"items\":"
-                        + schema(name) + "}}}}" + errors;
-            case "events" ->
-                "{\"200\":{\"description\":\"Events\",\"content\":{\"text/event-stream\":{\"schema\":{\"type\":\"string\"}}}}"
-                        + errors;
-            case "document" ->
-                "{\"200\":{\"description\":\"OpenAPI\",\"content\":{\"application/json\":{\"schema\":{\"type\":\"object\"}}}}"
-                        + errors;
-            default ->
-                "{\"200\":{\"description\":\"" + name + "\",\"content\":{\"application/json\":{\"schema\":"
-                        + schema(name) + "}}}" + errors;
-        };
-    }
-
-    private static void raw(JsonGenerator out, String field, String json) throws IOException {
-        out.writeFieldName(field);
-        out.writeRawValue(json);
+        return object;
     }
 }

@@ -24,11 +24,15 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -47,27 +51,55 @@ final class PeerRoutes {
         this.executors = executors;
     }
 
-    List<Route> routes() {
+    List<Endpoint> endpoints() {
         return List.of(
-                new Route(
-                        "ID",
-                        "GET",
-                        "/id",
-                        exchange -> Replies.later(exchange, peers.call(all -> all.id()), JsonRecords::peer)),
-                new Route(
-                        "Version",
-                        "GET",
-                        "/version",
-                        exchange -> Replies.document(exchange, 200, out -> JsonRecords.version(out, Versions.FULL))),
-                new Route(
-                        "Peers",
-                        "GET",
-                        "/peers",
-                        exchange ->
+                Endpoint.get("ID", "/id", "Returns the identity of this peer")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.PEER))
+                        .raw(exchange -> Replies.later(exchange, peers.call(all -> all.id()), JsonRecords::peer)),
+                Endpoint.get("Version", "/version", "Returns the version of this peer")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.json(Schemas.VERSION))
+                        .raw(exchange ->
+                                Replies.document(exchange, 200, out -> JsonRecords.version(out, Versions.FULL))),
+                Endpoint.get("Peers", "/peers", "Lists the peers of the cluster")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .response(Payload.lines(Schemas.PEER))
+                        .raw(exchange ->
                                 Replies.lines(executors, exchange, peers.get().list(), JsonRecords::peer)),
-                new Route("SettingDifferences", "GET", "/config/diff/{peer}", this::compare),
-                new Route("PeerAdd", "POST", "/peers", this::add),
-                new Route("PeerRemove", "DELETE", "/peers/{peer}", this::remove));
+                Endpoint.get(
+                                "SettingDifferences",
+                                "/config/diff/{peer}",
+                                "Lists cluster-wide settings that differ on another peer")
+                        .tag(Tags.PINION)
+                        .permission(Permission.ADMIN)
+                        .parameters(Parameter.path("peer", "A peer ID"))
+                        .response(Payload.json(ApiSchema.arrayOf(Schemas.SETTING_DIFFERENCE)))
+                        .raw(this::compare),
+                Endpoint.post("PeerAdd", "/peers", "Adds a peer to the cluster")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.ADMIN)
+                        .request(Payload.json(Schemas.PEER_ADD))
+                        .response(Payload.json(Schemas.PEER))
+                        .raw(this::add),
+                Endpoint.delete("PeerRemove", "/peers/{peer}", "Moves a peer's pins to other peers, then removes it")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.ADMIN)
+                        .parameters(
+                                Parameter.path("peer", "A peer ID"),
+                                Parameter.query(
+                                        "force",
+                                        ApiSchema.BOOLEAN,
+                                        "Does not wait for the pins to move; content can be lost (Pinion)"),
+                                Parameter.query(
+                                        "progress",
+                                        ApiSchema.BOOLEAN,
+                                        "Reports progress about once a second instead of status 204 (Pinion)"))
+                        .response(Payload.lines(Schemas.REMOVAL_PROGRESS))
+                        .raw(this::remove));
     }
 
     private CompletionStage<Void> add(Exchange exchange) throws IOException {
@@ -138,13 +170,7 @@ final class PeerRoutes {
             }
             return peer;
         } catch (JsonProcessingException e) {
-            // the longer message names the source of the text over a second line
-            throw PinParameters.bad("error decoding request body: "
-                    + e.getOriginalMessage()
-                            .lines()
-                            .findFirst()
-                            .orElse("not JSON")
-                            .replaceAll(" \\(start marker .*", ""));
+            throw JsonValues.malformed(e);
         } catch (IOException e) {
             throw PinParameters.bad("error decoding request body: " + e.getMessage());
         }

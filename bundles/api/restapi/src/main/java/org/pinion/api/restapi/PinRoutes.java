@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -26,12 +28,16 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinIndexes;
@@ -59,22 +65,59 @@ final class PinRoutes implements AutoCloseable {
         dispatcher.close();
     }
 
-    List<Route> allocations() {
+    List<Endpoint> allocations() {
         return List.of(
-                new Route("Allocations", "GET", "/allocations", this::list),
-                new Route("Allocation", "GET", "/allocations/{hash}", this::one));
+                Endpoint.get("Allocations", "/allocations", "Lists the pin set, ordered by CID")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .parameters(Parameter.query(
+                                "filter",
+                                ApiSchema.STRING,
+                                "Pin types, separated by commas: pin, meta-pin, clusterdag-pin, shard-pin, all"))
+                        .parameters(CommonParameters.LISTING)
+                        .response(Payload.lines(Schemas.PIN))
+                        .raw(this::list),
+                Endpoint.get("Allocation", "/allocations/{hash}", "Returns one pin of the pin set")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .parameters(CommonParameters.HASH)
+                        .response(Payload.json(Schemas.PIN))
+                        .raw(this::one));
     }
 
-    List<Route> changes() {
-        List<Route> routes = new ArrayList<>();
-        routes.add(new Route("Pin", "POST", "/pins/{hash}", dispatcher));
+    List<Endpoint> changes() {
+        List<Endpoint> endpoints = new ArrayList<>();
+        endpoints.add(Endpoint.post("Pin", "/pins/{hash}", "Pins a CID")
+                .tag(Tags.REFERENCE)
+                .permission(Permission.ADD)
+                .parameters(CommonParameters.HASH)
+                .parameters(CommonParameters.PIN_OPTIONS)
+                .response(Payload.json(Schemas.PIN))
+                .raw(dispatcher));
+        Parameter rest = Parameter.path("path", "A CID or name, optionally followed by a path below it");
         for (String space : List.of("ipfs", "ipns", "ipld")) {
             String path = "/pins/" + space + "/{path...}";
-            routes.add(new Route("PinPath", "POST", path, exchange -> pinPath(exchange, space)));
-            routes.add(new Route("UnpinPath", "DELETE", path, exchange -> unpinPath(exchange, space)));
+            endpoints.add(Endpoint.post("PinPath", path, "Resolves a path and pins its CID")
+                    .tag(Tags.REFERENCE)
+                    .permission(Permission.ADD)
+                    .parameters(rest)
+                    .parameters(CommonParameters.PIN_OPTIONS)
+                    .response(Payload.json(Schemas.PIN))
+                    .raw(exchange -> pinPath(exchange, space)));
+            endpoints.add(Endpoint.delete("UnpinPath", path, "Resolves a path and unpins its CID")
+                    .tag(Tags.REFERENCE)
+                    .permission(Permission.WRITE)
+                    .parameters(rest)
+                    .response(Payload.json(Schemas.PIN))
+                    .raw(exchange -> unpinPath(exchange, space)));
         }
-        routes.add(new Route("Unpin", "DELETE", "/pins/{hash}", this::unpin));
-        return routes;
+        endpoints.add(Endpoint.delete("Unpin", "/pins/{hash}", "Unpins a CID and returns the removed pin")
+                .tag(Tags.REFERENCE)
+                .permission(Permission.WRITE)
+                .parameters(CommonParameters.HASH)
+                .response(Payload.json(Schemas.PIN))
+                .raw(this::unpin));
+        return endpoints;
     }
 
     private CompletionStage<Void> list(Exchange exchange) {
@@ -114,12 +157,13 @@ final class PinRoutes implements AutoCloseable {
                 (out, pin) -> JsonRecords.pin(out, pin, true));
     }
 
+    /** A path that is only a CID needs no IPFS node to resolve it. */
     private CompletionStage<Void> pinPath(Exchange exchange, String space) {
-        String path = path(exchange, space);
+        IpfsPath path = path(exchange, space);
         PinOptions options = options(exchange);
-        CompletionStage<Pin> pin = isBare(path, space)
-                ? change(pins -> pins.pin(Pin.of(root(path), options)))
-                : change(pins -> pins.pinPath(path, options));
+        CompletionStage<Pin> pin = change(pins -> path.bareCid()
+                .map(cid -> pins.pin(Pin.of(cid, options)))
+                .orElseGet(() -> pins.pinPath(path.toString(), options)));
         return Replies.later(exchange, pin, (out, value) -> JsonRecords.pin(out, value, true));
     }
 
@@ -129,9 +173,9 @@ final class PinRoutes implements AutoCloseable {
     }
 
     private CompletionStage<Void> unpinPath(Exchange exchange, String space) {
-        String path = path(exchange, space);
+        IpfsPath path = path(exchange, space);
         CompletionStage<Pin> pin =
-                isBare(path, space) ? change(pins -> pins.unpin(root(path))) : change(pins -> pins.unpinPath(path));
+                change(pins -> path.bareCid().map(pins::unpin).orElseGet(() -> pins.unpinPath(path.toString())));
         return Replies.later(exchange, pin, (out, value) -> JsonRecords.pin(out, value, false));
     }
 
@@ -148,21 +192,11 @@ final class PinRoutes implements AutoCloseable {
         return PinParameters.cid(exchange.request().variable("hash"), "error decoding Cid: ");
     }
 
-    /** The whole path; its root must be a CID unless it is a name. */
-    private static String path(Exchange exchange, String space) {
-        String path = "/" + space + "/" + exchange.request().variable("path");
-        if (!space.equals("ipns")) {
-            root(path);
+    private static IpfsPath path(Exchange exchange, String space) {
+        try {
+            return IpfsPath.parse("/" + space + "/" + exchange.request().variable("path"));
+        } catch (InvalidPathException e) {
+            throw PinParameters.bad("error parsing path: " + e.cidError().orElse(String.valueOf(e.getMessage())));
         }
-        return path;
-    }
-
-    private static Cid root(String path) {
-        return PinParameters.cid(path.split("/", 4)[2], "error parsing path: ");
-    }
-
-    /** Whether a path is nothing but a CID, which needs no IPFS node to resolve. */
-    private static boolean isBare(String path, String space) {
-        return !space.equals("ipns") && path.indexOf('/', space.length() + 2) < 0;
     }
 }

@@ -49,6 +49,14 @@ final class Replies {
         return exchange.write(out.view());
     }
 
+    /** The error response of the API. */
+    static CompletionStage<Void> error(Exchange exchange, int status, String message) {
+        if (status == ErrorCode.UNAVAILABLE.httpStatus()) {
+            exchange.header("Retry-After", "1");
+        }
+        return document(exchange, status, out -> JsonRecords.error(out, status, message));
+    }
+
     /** A document from a value that comes later. */
     static <T> CompletionStage<Void> later(
             Exchange exchange, CompletionStage<T> value, BiConsumer<JsonBuffer, T> content) {

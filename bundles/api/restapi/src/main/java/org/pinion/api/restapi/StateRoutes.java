@@ -21,10 +21,14 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.History;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -47,15 +51,43 @@ final class StateRoutes {
         this.executors = executors;
     }
 
-    List<Route> routes() {
+    List<Endpoint> endpoints() {
         return List.of(
-                new Route("StateExport", "GET", "/state", this::save),
-                new Route("StateImport", "POST", "/state", this::bringBack),
-                new Route("StateCompact", "POST", "/state/compact", this::compact));
+                Endpoint.get("StateExport", "/state", "Exports a consistent snapshot of the pin set")
+                        .tag(Tags.PINION)
+                        .permission(Permission.READ)
+                        .response(Payload.lines(Schemas.PIN))
+                        .raw(this::export),
+                Endpoint.post("StateImport", "/state", "Imports pins; the last line of the response is the result")
+                        .tag(Tags.PINION)
+                        .permission(Permission.ADMIN)
+                        .parameters(
+                                Parameter.query(
+                                        REPLACE, ApiSchema.BOOLEAN, "Also removes the pins that are not in the import"),
+                                Parameter.query(
+                                        PARTIAL,
+                                        ApiSchema.BOOLEAN,
+                                        "Skips invalid lines instead of refusing the import"),
+                                Parameter.query(DRY_RUN, ApiSchema.BOOLEAN, "Only counts what would change"))
+                        .request(Payload.lines(Schemas.PIN))
+                        .response(Payload.lines(Schemas.IMPORTED))
+                        .raw(this::importPins),
+                Endpoint.post(
+                                "StateCompact",
+                                "/state/compact",
+                                "Compacts the CRDT history; 403 if other peers may need it, 404 with Raft")
+                        .tag(Tags.PINION)
+                        .permission(Permission.ADMIN)
+                        .parameters(
+                                Parameter.query(DRY_RUN, ApiSchema.BOOLEAN, "Only counts what would change"),
+                                Parameter.query(
+                                        FORCE, ApiSchema.BOOLEAN, "Prunes also history that other peers may need"))
+                        .response(Payload.json(Schemas.COMPACTED))
+                        .raw(this::compact));
     }
 
     /** In the present shapes, whoever asks: the text is there to be read again. */
-    private CompletionStage<Void> save(Exchange exchange) {
+    private CompletionStage<Void> export(Exchange exchange) {
         return Replies.lines(
                 executors,
                 Legacy.unwanted(exchange),
@@ -63,7 +95,7 @@ final class StateRoutes {
                 (out, pin) -> JsonRecords.pin(out, pin, false));
     }
 
-    private CompletionStage<Void> bringBack(Exchange exchange) throws IOException {
+    private CompletionStage<Void> importPins(Exchange exchange) throws IOException {
         Exchange.Request request = exchange.request();
         check(request, List.of(REPLACE, PARTIAL, DRY_RUN));
         PinsetImport.Wishes wishes =
@@ -77,7 +109,7 @@ final class StateRoutes {
         History kept = history.now();
         if (kept == null) {
             throw new ClusterException(
-                    ErrorCode.NOT_FOUND, "this peer keeps no history that grows: its consensus is not crdt");
+                    ErrorCode.NOT_FOUND, "this peer has no history to compact: its consensus is not crdt");
         }
         return Replies.later(
                 exchange, kept.compact(flag(request, DRY_RUN), flag(request, FORCE)), JsonRecords::compacted);

@@ -30,12 +30,16 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinReconciler;
@@ -59,18 +63,64 @@ final class StatusRoutes {
     }
 
     /** Routes of the 0.11 era, accepted in both shapes: what this peer remembers is compared with its IPFS node first. */
-    List<Route> syncs() {
+    List<Endpoint> syncs() {
         return List.of(
-                new Route("SyncAll", "POST", "/pins/sync", this::syncAll),
-                new Route("Sync", "POST", "/pins/{hash}/sync", this::sync));
+                Endpoint.post(
+                                "SyncAll",
+                                "/pins/sync",
+                                "Reconciles all pins with the IPFS node and lists those in error")
+                        .tag(Tags.PINION)
+                        .permission(Permission.WRITE)
+                        .parameters(CommonParameters.LOCAL)
+                        .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
+                        .raw(this::syncAll),
+                Endpoint.post(
+                                "Sync",
+                                "/pins/{hash}/sync",
+                                "Reconciles one pin with the IPFS node and returns its status")
+                        .tag(Tags.PINION)
+                        .permission(Permission.WRITE)
+                        .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
+                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .raw(this::sync));
     }
 
-    List<Route> routes() {
+    List<Endpoint> endpoints() {
         return List.of(
-                new Route("StatusAll", "GET", "/pins", this::all),
-                new Route("Recover", "POST", "/pins/{hash}/recover", this::recover),
-                new Route("RecoverAll", "POST", "/pins/recover", this::recoverAll),
-                new Route("Status", "GET", "/pins/{hash}", this::one));
+                Endpoint.get("StatusAll", "/pins", "Lists the status of pins on all peers")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .parameters(
+                                CommonParameters.LOCAL,
+                                Parameter.query(
+                                        "filter",
+                                        ApiSchema.STRING,
+                                        "Statuses, separated by commas; error and queued stand for several"),
+                                Parameter.query(
+                                        "cids",
+                                        ApiSchema.STRING,
+                                        "Only these CIDs, separated by commas; other filters are ignored"))
+                        .parameters(CommonParameters.LISTING)
+                        .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
+                        .raw(this::all),
+                Endpoint.post("Recover", "/pins/{hash}/recover", "Retries a failed pin or unpin")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.WRITE)
+                        .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
+                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .raw(this::recover),
+                Endpoint.post("RecoverAll", "/pins/recover", "Retries all failed pins and unpins and lists them")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.WRITE)
+                        .parameters(CommonParameters.LOCAL)
+                        .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
+                        .raw(this::recoverAll),
+                Endpoint.get("Status", "/pins/{hash}", "Returns the status of one CID")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.READ)
+                        .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
+                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .raw(this::one));
     }
 
     private CompletionStage<Void> all(Exchange exchange) {

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The cluster's REST API. */
+/** The REST API: the built-in endpoints, the registry of those that bundles contribute, and the documents that describe them. */
 @NullMarked
 package org.pinion.api.restapi;
 

@@ -194,19 +194,19 @@ class ClientListsTest {
         String after;
         Pin added = pin(1);
         try (EventStream events = client.events(Set.of("pin_added", "peer_up", "status_changed"), "")) {
-            api.api.pinned(added);
+            api.events.pinned(added);
             ClusterEvent event = events.next();
             assertThat(event.type()).isEqualTo("pin_added");
             assertThat(event.pin().options()).isEqualTo(added.options());
             assertThat(event.at()).isEqualTo(TestExecutors.NOW);
-            api.api.statusChanged(added.cid(), TrackerStatus.PIN_ERROR, "disk", 3);
+            api.events.statusChanged(added.cid(), TrackerStatus.PIN_ERROR, "disk", 3);
             assertThat(events.next().status())
                     .isEqualTo(new ClusterEvent.StatusChange(added.cid(), TrackerStatus.PIN_ERROR, "disk", 3));
             after = events.lastId();
             assertThat(after).isNotEmpty();
         }
-        api.api.unpinned(added);
-        api.api.peerConnected(MemoryCluster.OTHER);
+        api.events.unpinned(added);
+        api.events.peerConnected(MemoryCluster.OTHER);
         try (EventStream events = client.events(Set.of(), after)) {
             assertThat(events.next().pin().cid()).isEqualTo(added.cid());
             ClusterEvent up = events.next();

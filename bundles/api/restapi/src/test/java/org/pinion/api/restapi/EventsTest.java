@@ -22,6 +22,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.events.Event;
 
 @Timeout(120)
 class EventsTest {
@@ -109,12 +111,13 @@ class EventsTest {
     @Test
     void tellsEverythingThatHappens() throws IOException {
         try (Client client = new Client("")) {
-            api.api.pinned(pin("one"));
-            api.api.statusChanged(CID, TrackerStatus.PIN_ERROR, "no \"provider\"\n", 2);
-            api.api.unpinned(pin("one"));
-            api.api.peerConnected(MemoryCluster.OTHER);
-            api.api.peerDisconnected(MemoryCluster.OTHER);
-            api.api.alert(new Alert(new Metric("ping", MemoryCluster.OTHER, "", 1, true, 0, false, 7), Instant.EPOCH));
+            api.events.pinned(pin("one"));
+            api.events.statusChanged(CID, TrackerStatus.PIN_ERROR, "no \"provider\"\n", 2);
+            api.events.unpinned(pin("one"));
+            api.events.peerConnected(MemoryCluster.OTHER);
+            api.events.peerDisconnected(MemoryCluster.OTHER);
+            api.events.alert(
+                    new Alert(new Metric("ping", MemoryCluster.OTHER, "", 1, true, 0, false, 7), Instant.EPOCH));
             assertThat(client.next()).startsWith("pin_added {\"at\":\"2026-").contains("\"pin\":{", "\"name\":\"one\"");
             assertThat(client.next())
                     .startsWith("status_changed {\"at\":\"")
@@ -130,8 +133,8 @@ class EventsTest {
     @Test
     void tellsOnlyTheWantedKinds() throws IOException {
         try (Client client = new Client("?types=peer_up,pin_removed")) {
-            api.api.pinned(pin("one"));
-            api.api.unpinned(pin("one"));
+            api.events.pinned(pin("one"));
+            api.events.unpinned(pin("one"));
             assertThat(client.next()).startsWith("pin_removed ");
         }
         assertThat(api.ask("GET", "/events?types=everything"))
@@ -140,15 +143,30 @@ class EventsTest {
     }
 
     @Test
+    void streamsWhatAnotherBundlePublishes() throws IOException {
+        try (Client all = new Client("");
+                Client some = new Client("?types=greeter.greeted")) {
+            api.events.pinned(pin("one"));
+            api.log.publish(new Event("greeter.greeted", Map.of("message", "two\nlines")));
+
+            assertThat(all.next()).startsWith("pin_added ");
+            assertThat(all.next())
+                    .isEqualTo(some.next())
+                    .startsWith("greeter.greeted {\"at\":")
+                    .endsWith(",\"message\":\"two\\nlines\"}");
+        }
+    }
+
+    @Test
     void aReaderThatComesBackMissesNothing() throws IOException {
         String last;
         try (Client client = new Client("")) {
-            api.api.pinned(pin("one"));
+            api.events.pinned(pin("one"));
             assertThat(client.next()).contains("\"one\"");
             last = client.lastId();
         }
-        api.api.pinned(pin("two"));
-        api.api.pinned(pin("three"));
+        api.events.pinned(pin("two"));
+        api.events.pinned(pin("three"));
         try (Client client = new Client("", "Last-Event-ID: " + last)) {
             assertThat(client.next()).contains("\"two\"");
             assertThat(client.next()).contains("\"three\"");
@@ -160,7 +178,7 @@ class EventsTest {
 
     @Test
     void aReaderOfAnotherLifeIsTold() throws IOException {
-        api.api.pinned(pin("one"));
+        api.events.pinned(pin("one"));
         String answer = firstBlock("Last-Event-ID: abc-7");
         assertThat(answer).contains("event: reset", "lost");
         assertThat(api.ask("GET", "/events", "Last-Event-ID: what")).startsWith("HTTP/1.1 400");
@@ -190,7 +208,7 @@ class EventsTest {
             // more than sockets and the ring hold, while nobody reads
             Pin large = pin("x".repeat(4000));
             for (int i = 0; i < 40_000; i++) {
-                api.api.pinned(large);
+                api.events.pinned(large);
             }
             String event = client.next();
             int count = 0;

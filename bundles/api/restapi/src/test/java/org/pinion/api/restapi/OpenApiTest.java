@@ -14,7 +14,6 @@
 package org.pinion.api.restapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.http.Route;
 
 /** The document says what is served. */
 class OpenApiTest {
@@ -102,18 +100,10 @@ class OpenApiTest {
                 assertThat(document.at(pointer).isMissingNode()).as(pointer).isFalse();
                 used.add(pointer);
             }
-            for (String kind : new String[] {"schemas", "parameters"}) {
-                document.at("/components/" + kind)
-                        .fieldNames()
-                        .forEachRemaining(name -> assertThat(used).contains("/components/" + kind + "/" + name));
-            }
+            document.at("/components/schemas")
+                    .fieldNames()
+                    .forEachRemaining(name -> assertThat(used).contains("/components/schemas/" + name));
         }
-    }
-
-    @Test
-    void aRouteThatIsNotDescribedIsAnError() {
-        Route route = new Route("Unknown", "GET", "/unknown", exchange -> null);
-        assertThatThrownBy(() -> OpenApi.of(List.of(route), "1")).hasMessageContaining("Unknown");
     }
 
     @ParameterizedTest
@@ -150,6 +140,9 @@ class OpenApiTest {
             JsonNode schema = known.equals("/nothing")
                     ? document.at("/components/responses/Error/content/application~1json/schema")
                     : responses.at("/200/content/application~1json/schema");
+            if (schema.isMissingNode()) {
+                schema = responses.at("/200/content/application~1x-ndjson/schema/contentSchema/items");
+            }
             assertThat(schema.isMissingNode()).isFalse();
             com.fasterxml.jackson.databind.node.ObjectNode whole = schema.deepCopy();
             whole.set("components", document.get("components"));

@@ -169,6 +169,7 @@ class RestApiTest {
         assertThat(api.ask("GET", "/pins/recover")).startsWith("HTTP/1.1 400");
         assertThat(api.ask("GET", "/add")).startsWith("HTTP/1.1 404");
         assertThat(api.ask("DELETE", "/health/graph")).startsWith("HTTP/1.1 405");
+        assertThat(api.ask("PUT", "/pins/" + CID)).startsWith("HTTP/1.1 405").contains("Allow: DELETE, GET, POST\r\n");
         api.services.remove(Pinset.class);
         assertThat(api.ask("POST", "/pins/" + CID))
                 .startsWith("HTTP/1.1 503")

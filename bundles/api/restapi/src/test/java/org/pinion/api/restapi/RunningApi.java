@@ -29,6 +29,8 @@ import org.pinion.api.server.ApiServer;
 import org.pinion.api.server.SectionReader;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
+import org.pinion.events.BuiltInEvents;
+import org.pinion.events.MemoryEventLog;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -45,6 +47,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.events.EventLog;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.state.PinIndexes;
 
@@ -52,6 +55,9 @@ import org.pinion.spi.state.PinIndexes;
 final class RunningApi implements AutoCloseable {
     final MemoryCluster cluster = new MemoryCluster();
     final TestServices services = new TestServices();
+    final MemoryEventLog log;
+    final BuiltInEvents events;
+    final PeerEndpoints endpoints;
     final RestApi api;
     private final ApiServer server;
 
@@ -66,12 +72,12 @@ final class RunningApi implements AutoCloseable {
         section.put("cors.allowed.methods", new String[] {"GET"});
         section.put("cors.allow.credentials", true);
         section.putAll(more);
-        api = new RestApi(
-                services.context(),
-                section,
-                new TestSecrets(credentials),
-                reader(folder, credentials),
-                new TestExecutors());
+        TestExecutors executors = new TestExecutors();
+        log = new MemoryEventLog(executors);
+        events = new BuiltInEvents(services.context(), log, new TestSecrets(credentials));
+        endpoints = new PeerEndpoints(services.context(), executors);
+        api = new RestApi(services.context(), section, reader(folder, credentials), endpoints);
+        services.put(EventLog.class, log);
         services.put(Pinset.class, cluster);
         services.put(PinsetImport.class, cluster);
         services.put(PinStatuses.class, cluster);
@@ -148,6 +154,9 @@ final class RunningApi implements AutoCloseable {
     public void close() {
         server.close();
         api.close();
+        endpoints.close();
+        events.close();
+        log.close();
     }
 
     private record TestFolder(Path root) implements PeerFolder {

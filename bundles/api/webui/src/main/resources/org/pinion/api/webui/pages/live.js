@@ -74,7 +74,9 @@ export function watch(call) {
 }
 
 function happened(type, data) {
-  const event = {type, ...data};
+  // The fields of another bundle's event must not be taken for a pin, a CID or a peer.
+  const {at, ...fields} = data;
+  const event = type.includes('.') ? {type, at, fields} : {type, ...data};
   if (event.pin) {
     names.delete(event.pin.cid);
     names.set(event.pin.cid, event.pin.name);

@@ -1,0 +1,103 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import static org.pinion.spi.endpoint.ApiSchema.BOOLEAN;
+import static org.pinion.spi.endpoint.ApiSchema.OBJECT;
+import static org.pinion.spi.endpoint.ApiSchema.STRING;
+import static org.pinion.spi.endpoint.ApiSchema.arrayOf;
+import static org.pinion.spi.endpoint.ApiSchema.choice;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+
+/** Publishes the commands that endpoints declare, because {@code ipfs-cluster-ctl} runs in another process. */
+final class CommandList {
+    private static final ApiSchema PARAMETER = OBJECT.field("name", STRING)
+            .field("in", choice("path", "query"))
+            .field("type", STRING)
+            .field("format", STRING)
+            .field("repeated", BOOLEAN)
+            .field("required", BOOLEAN)
+            .field("default", STRING)
+            .field("choices", arrayOf(STRING))
+            .field("description", STRING)
+            .named("CommandParameter");
+    private static final ApiSchema COMMAND = OBJECT.field("words", STRING)
+            .field("summary", STRING)
+            .field("method", STRING)
+            .field("path", STRING)
+            .field("response", choice("json", "lines", "none"))
+            .field("arguments", arrayOf(STRING))
+            .field("parameters", arrayOf(PARAMETER))
+            .field("columns", arrayOf(OBJECT.field("title", STRING).field("field", STRING)))
+            .field("template", STRING)
+            .named("Command");
+
+    private CommandList() {}
+
+    static Endpoint endpoint(Supplier<List<Endpoint>> endpoints) {
+        return Endpoint.get("Commands", "/commands", "Lists the commands that bundles add to ctl and the shell")
+                .tag(Tags.PINION)
+                .permission(Permission.READ)
+                .response(Payload.json(arrayOf(COMMAND)))
+                .json(call -> endpoints.get().stream()
+                        .flatMap(endpoint -> endpoint.command().map(command -> describe(endpoint, command)).stream())
+                        .toList());
+    }
+
+    private static Map<String, Object> describe(Endpoint endpoint, EndpointCommand command) {
+        Payload response = endpoint.response();
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("words", command.words());
+        json.put("summary", endpoint.summary());
+        json.put("method", endpoint.method());
+        json.put("path", endpoint.path());
+        json.put("response", response.isNone() ? "none" : response.isLines() ? "lines" : "json");
+        json.put("arguments", command.arguments());
+        json.put(
+                "parameters",
+                endpoint.parameters().stream().map(CommandList::describe).toList());
+        json.put("columns", command.columns());
+        json.put("template", command.template());
+        return json;
+    }
+
+    private static Map<String, Object> describe(Parameter parameter) {
+        ApiSchema schema = CheckedCall.itemSchema(parameter);
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("name", parameter.name());
+        json.put("in", parameter.location());
+        json.put("type", schema.type().isEmpty() ? "string" : schema.type());
+        json.put("format", schema.keywords().getOrDefault("format", ""));
+        json.put("repeated", parameter.schema().type().equals("array"));
+        json.put("required", parameter.required());
+        json.put("default", schema.keywords().getOrDefault("default", "").toString());
+        json.put(
+                "choices",
+                schema.keywords().get("enum") instanceof List<?> choices
+                        ? choices.stream().map(String::valueOf).toList()
+                        : List.of());
+        json.put("description", parameter.description());
+        return json;
+    }
+}

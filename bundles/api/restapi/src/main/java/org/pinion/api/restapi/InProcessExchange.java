@@ -1,0 +1,112 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.Route;
+
+/**
+ * A request from inside the peer. It does what the HTTP server does for other requests: the head of the response is held back
+ * until the first write, so that a failure can still replace it.
+ */
+final class InProcessExchange extends ForwardingExchange {
+    private final Exchange caller;
+    private final List<Runnable> head = new ArrayList<>();
+    private boolean hasErrorTrailer;
+    private volatile boolean stopped;
+
+    InProcessExchange(Exchange caller, Map<String, String> variables) {
+        super(caller, variables, caller.request().headers());
+        this.caller = caller;
+    }
+
+    /** Runs a handler and reports its failure as {@link EndpointRegistry#dispatch} specifies. */
+    CompletionStage<Void> run(Route.Handler handler) {
+        CompletionStage<Void> response;
+        try {
+            response = handler.handle(this);
+        } catch (Exception | LinkageError e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            response = CompletableFuture.failedFuture(e);
+        }
+        return response.thenRun(this::sendHead).exceptionallyCompose(this::failed);
+    }
+
+    private CompletionStage<Void> failed(Throwable failure) {
+        ClusterException error = ClusterException.of(failure);
+        if (!isCommitted()) {
+            return Replies.error(caller, error.code().httpStatus(), error.getMessage());
+        }
+        if (!hasErrorTrailer) {
+            return CompletableFuture.failedFuture(error);
+        }
+        caller.trailer(Replies.STREAM_ERROR, error.getMessage());
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Fails the following writes, which ends a handler that is streaming. */
+    void stop() {
+        stopped = true;
+    }
+
+    private void sendHead() {
+        head.forEach(Runnable::run);
+        head.clear();
+    }
+
+    @Override
+    public Exchange status(int status) {
+        head.add(() -> caller.status(status));
+        return this;
+    }
+
+    @Override
+    public Exchange header(String name, String value) {
+        head.add(() -> caller.header(name, value));
+        return this;
+    }
+
+    @Override
+    public Exchange announceTrailer(String name) {
+        hasErrorTrailer |= name.equalsIgnoreCase(Replies.STREAM_ERROR);
+        head.add(() -> caller.announceTrailer(name));
+        return this;
+    }
+
+    @Override
+    public Exchange trailer(String name, String value) {
+        head.add(() -> caller.trailer(name, value));
+        return this;
+    }
+
+    @Override
+    public CompletionStage<Void> write(ByteBuffer data) {
+        if (stopped) {
+            return CompletableFuture.failedFuture(new ClusterException(ErrorCode.UNAVAILABLE, "restapi is stopping"));
+        }
+        sendHead();
+        return caller.write(data);
+    }
+}

@@ -1,0 +1,179 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Alert;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.endpoint.JsonHandler;
+import org.pinion.spi.http.PinParameters;
+
+/** Converts between JSON and the plain values of {@link JsonHandler}s and events. Stateless. */
+final class JsonValues {
+    private static final int MAX_DEPTH = 64;
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private JsonValues() {}
+
+    /**
+     * Writes a value.
+     *
+     * @throws IllegalStateException if it has no JSON form
+     */
+    static void write(JsonBuffer out, @Nullable Object value) {
+        write(out, value, 0);
+    }
+
+    /** Writes a field of an object. */
+    static void field(JsonBuffer out, String name, Object value) {
+        write(out.string(name).raw(':'), value, 0);
+    }
+
+    private static void write(JsonBuffer out, @Nullable Object value, int depth) {
+        if (depth > MAX_DEPTH) {
+            throw new IllegalStateException("the response is nested more than " + MAX_DEPTH + " levels deep");
+        }
+        if (value == null || value instanceof Boolean) {
+            out.raw(String.valueOf(value));
+        } else if (value instanceof Number number) {
+            out.raw(Double.isFinite(number.doubleValue()) ? number.toString() : "null");
+        } else if (value instanceof Cid || value instanceof PeerId) {
+            out.quoted(value.toString());
+        } else if (value instanceof CharSequence || value instanceof Multiaddr) {
+            out.string(value.toString());
+        } else if (value instanceof Enum<?> constant) {
+            out.string(constant.name().toLowerCase(Locale.ROOT));
+        } else if (value instanceof Instant time) {
+            out.time(time);
+        } else if (value instanceof Pin pin) {
+            JsonRecords.pin(out, pin, false);
+        } else if (value instanceof Alert alert) {
+            JsonRecords.alert(out, alert);
+        } else if (value instanceof Iterable<?> items) {
+            array(out, items, depth);
+        } else {
+            object(out, value instanceof Map<?, ?> map ? map : components(value), depth);
+        }
+    }
+
+    private static void array(JsonBuffer out, Iterable<?> items, int depth) {
+        String separator = "";
+        out.raw('[');
+        for (Object item : items) {
+            write(out.raw(separator), item, depth + 1);
+            separator = ",";
+        }
+        out.raw(']');
+    }
+
+    private static void object(JsonBuffer out, Map<?, ?> fields, int depth) {
+        String separator = "";
+        out.raw('{');
+        for (Map.Entry<?, ?> field : fields.entrySet()) {
+            write(out.raw(separator).string(String.valueOf(field.getKey())).raw(':'), field.getValue(), depth + 1);
+            separator = ",";
+        }
+        out.raw('}');
+    }
+
+    private static Map<String, @Nullable Object> components(Object value) {
+        Class<?> type = value.getClass();
+        if (!type.isRecord()) {
+            throw new IllegalStateException(
+                    "the response contains a " + type.getName() + ", which has no JSON form; use a map or a record");
+        }
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        for (RecordComponent component : type.getRecordComponents()) {
+            Method accessor = component.getAccessor();
+            try {
+                // A handler's record is usually private to its bundle.
+                accessor.trySetAccessible();
+                fields.put(component.getName(), accessor.invoke(value));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + component.getName() + " of " + type.getName(), e);
+            }
+        }
+        return fields;
+    }
+
+    /**
+     * Reads a request body.
+     *
+     * @throws ClusterException {@code BAD_REQUEST} if it is not one JSON object
+     */
+    static Map<String, @Nullable Object> readObject(byte[] body) throws IOException {
+        try (JsonParser parser = JSON.createParser(body)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw PinParameters.bad("error decoding request body: not a JSON object");
+            }
+            Map<String, @Nullable Object> object = readFields(parser);
+            if (parser.nextToken() != null) {
+                throw PinParameters.bad("error decoding request body: more than one JSON value");
+            }
+            return object;
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
+        }
+    }
+
+    /** The first line of Jackson's message; the rest only names the source of the text. */
+    static ClusterException malformed(JsonProcessingException failure) {
+        String reason = failure.getOriginalMessage().lines().findFirst().orElse("not JSON");
+        return PinParameters.bad("error decoding request body: " + reason.replaceAll(" \\(start marker .*", ""));
+    }
+
+    private static Map<String, @Nullable Object> readFields(JsonParser parser) throws IOException {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            fields.put(name, read(parser));
+        }
+        return fields;
+    }
+
+    /** The parser's own limit on nesting bounds the recursion. */
+    private static @Nullable Object read(JsonParser parser) throws IOException {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> readFields(parser);
+            case START_ARRAY -> {
+                List<@Nullable Object> items = new ArrayList<>();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    items.add(read(parser));
+                }
+                yield items;
+            }
+            case VALUE_STRING -> parser.getText();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            default -> null;
+        };
+    }
+}

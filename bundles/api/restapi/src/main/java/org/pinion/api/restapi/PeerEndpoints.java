@@ -1,0 +1,235 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import java.util.ArrayList;
+import java.util.Dictionary;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Parts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The built-in and the contributed endpoints of this peer. It needs no configuration, so the shell can call them while the REST
+ * API has no listener. Any thread.
+ */
+@Component(
+        name = "org.pinion.api.restapi.endpoints",
+        service = {PeerEndpoints.class, ProblemSource.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class PeerEndpoints implements EndpointRegistry, ProblemSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RestApi.PID);
+
+    private record Snapshot(long revision, EndpointTable table, List<Route> routes, List<Problem> problems) {}
+
+    private final Executors executors;
+    private final Parts parts;
+    private final PinRoutes pins;
+    private final EventStreams events;
+    private final List<Endpoint> builtIn;
+    private final Set<InProcessExchange> running = ConcurrentHashMap.newKeySet();
+    private final ServiceRegistration<EndpointRegistry> registration;
+    private final Map<EndpointProvider, EndpointTable.Contribution> contributions = new LinkedHashMap<>();
+    private List<EndpointTable.ForeignRoute> foreignRoutes = List.of();
+    private volatile Snapshot current;
+    private volatile boolean closed;
+
+    /** Declares the built-in endpoints and registers the {@link EndpointRegistry}. */
+    @Activate
+    public PeerEndpoints(BundleContext context, @Reference Executors executors) {
+        this.executors = executors;
+        this.parts = new Parts(context);
+        this.pins = new PinRoutes(parts, executors);
+        this.events = new EventStreams(parts, executors);
+        StatusRoutes statuses = new StatusRoutes(parts, pins, executors);
+        // Pinion's own endpoints come first, because the end of the list decides between IPFS Cluster's 404 and 405.
+        List<Endpoint> all = new ArrayList<>(statuses.syncs());
+        all.addAll(new BulkRoutes(parts, executors).endpoints());
+        all.addAll(new StateRoutes(parts, executors).endpoints());
+        all.add(new FollowerTemplateRoute(parts).endpoint());
+        all.add(events.endpoint());
+        all.add(OpenApi.endpoint(this::endpoints));
+        all.add(CommandList.endpoint(this::endpoints));
+        // These are in IPFS Cluster's order, which also keeps "recover" from being read as a CID.
+        all.addAll(new PeerRoutes(parts, executors).endpoints());
+        all.addAll(new AddRoutes(parts, executors).endpoints());
+        all.addAll(pins.allocations());
+        all.addAll(statuses.endpoints());
+        all.addAll(pins.changes());
+        all.addAll(new HealthRoutes(parts).endpoints());
+        this.builtIn = List.copyOf(all);
+        this.current = snapshot(0, new EndpointTable(builtIn, List.of()), List.of());
+        this.registration = context.registerService(EndpointRegistry.class, this, revisionProperty());
+    }
+
+    /** Serves the endpoints of a provider, except those that clash with others. */
+    public void add(EndpointProvider provider) {
+        EndpointTable.Contribution contribution = read(provider);
+        change(() -> contributions.put(provider, contribution));
+    }
+
+    /** Stops serving the endpoints of a provider. Requests that have begun run to their end. */
+    public void remove(EndpointProvider provider) {
+        change(() -> contributions.remove(provider));
+    }
+
+    /** Sets the routes of the other APIs on the REST API's addresses. */
+    void reserve(List<EndpointTable.ForeignRoute> routes) {
+        change(() -> foreignRoutes = routes);
+    }
+
+    private static EndpointTable.Contribution read(EndpointProvider provider) {
+        Bundle bundle = FrameworkUtil.getBundle(provider.getClass());
+        String owner = bundle == null ? provider.getClass().getName() : "bundle " + bundle.getSymbolicName();
+        try {
+            return new EndpointTable.Contribution(owner, List.copyOf(provider.endpoints()), "");
+        } catch (RuntimeException | LinkageError e) {
+            return new EndpointTable.Contribution(
+                    owner, List.of(), ClusterException.of(e).getMessage());
+        }
+    }
+
+    private void change(Runnable change) {
+        synchronized (contributions) {
+            change.run();
+            EndpointTable table = EndpointTable.of(builtIn, List.copyOf(contributions.values()), foreignRoutes);
+            Snapshot before = current;
+            if (closed || table.equals(before.table)) {
+                return;
+            }
+            table.refusals().stream()
+                    .filter(refusal -> !before.table.refusals().contains(refusal))
+                    .forEach(refusal -> LOG.error("{}", refusal));
+            current = snapshot(before.revision + 1, table, before.problems);
+        }
+        try {
+            // Outside the lock, because the listeners of the service run on this thread.
+            registration.setProperties(revisionProperty());
+        } catch (IllegalStateException unregistered) {
+            LOG.debug("the endpoints changed while the bundle was stopping", unregistered);
+        }
+    }
+
+    private Dictionary<String, ?> revisionProperty() {
+        return FrameworkUtil.asDictionary(Map.of("revision", current.revision));
+    }
+
+    private Snapshot snapshot(long revision, EndpointTable table, List<Problem> before) {
+        List<Problem> problems = List.of();
+        if (!table.refusals().isEmpty()) {
+            int more = table.refusals().size() - 1;
+            problems = List.of(new Problem(
+                    "endpoint-refused",
+                    table.refusals().get(0) + (more == 0 ? "" : "; the log names " + more + " more"),
+                    before.isEmpty()
+                            ? executors.clock().instant()
+                            : before.get(0).since()));
+        }
+        return new Snapshot(
+                revision, table, table.endpoints().stream().map(this::route).toList(), problems);
+    }
+
+    private Route route(Endpoint endpoint) {
+        Route.Handler handler = endpoint.rawHandler()
+                .orElseGet(() ->
+                        new JsonHandlerAdapter(endpoint, endpoint.jsonHandler().orElseThrow(), executors));
+        Route.Access access = endpoint.permission() == Permission.NONE ? Route.Access.ANYONE : Route.Access.USERS;
+        return new Route(endpoint.name(), endpoint.method(), endpoint.path(), access, handler);
+    }
+
+    List<Route> routes() {
+        return current.routes;
+    }
+
+    long revision() {
+        return current.revision;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return current.table.endpoints();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return current.problems;
+    }
+
+    @Override
+    public CompletionStage<Void> dispatch(Exchange exchange) {
+        if (closed) {
+            return Replies.error(exchange, ErrorCode.UNAVAILABLE.httpStatus(), "restapi is stopping");
+        }
+        Exchange.Request request = exchange.request();
+        Set<String> allowed = new TreeSet<>();
+        for (Route route : routes()) {
+            Map<String, String> variables = PathPattern.of(route.path()).match(request.path());
+            if (variables != null && route.method().equals(request.method())) {
+                InProcessExchange call = new InProcessExchange(exchange, variables);
+                running.add(call);
+                return call.run(route.handler()).whenComplete((done, failure) -> running.remove(call));
+            }
+            if (variables != null) {
+                allowed.add(route.method());
+            }
+        }
+        return allowed.isEmpty()
+                ? Replies.error(exchange, 404, "not found")
+                : Replies.error(exchange.header("Allow", String.join(", ", allowed)), 405, "method not allowed");
+    }
+
+    /** Ends event streams and in-process calls; the HTTP server ends its own requests. */
+    @Deactivate
+    @Override
+    public void close() {
+        synchronized (contributions) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        }
+        registration.unregister();
+        running.forEach(InProcessExchange::stop);
+        parts.close();
+        pins.close();
+        events.close();
+    }
+}

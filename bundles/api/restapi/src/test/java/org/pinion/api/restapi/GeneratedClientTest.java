@@ -1,0 +1,142 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.events.MemoryEventLog;
+import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.config.FollowerTemplate;
+import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.consensus.History;
+import org.pinion.spi.consensus.HistoryReport;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.events.EventReader;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.ClusterProblem;
+
+/** A client that openapi-python-client generates from the OpenAPI document calls every operation. */
+class GeneratedClientTest {
+    private static final long LIMIT_SECONDS = 180;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void callsEveryOperation() throws Exception {
+        String python = System.getenv().getOrDefault("OPENAPI_PYTHON", "");
+        assumeTrue(
+                !python.isEmpty() && Files.isExecutable(Path.of(python)),
+                "set OPENAPI_PYTHON to a Python that has openapi-python-client");
+        try (RunningApi api = new RunningApi(folder, Map.of(), "{\"me\":\"secret\"}")) {
+            provideOptionalServices(api);
+            // A stopped log ends the stream after its last event, so that the generated call returns.
+            api.events.peerConnected(MemoryCluster.OTHER);
+            api.services.put(EventLog.class, endingAfterReplay(api.log));
+            String response = api.raw("GET /openapi.json HTTP/1.0\r\nAuthorization: Basic bWU6c2VjcmV0\r\n\r\n");
+            Files.writeString(folder.resolve("openapi.json"), response.substring(response.indexOf("\r\n\r\n") + 4));
+            Files.writeString(folder.resolve("config.json"), "{\"post_hooks\": []}");
+            try (InputStream script = GeneratedClientTest.class.getResourceAsStream("call_every_operation.py")) {
+                Files.copy(script, folder.resolve("calls.py"));
+            }
+
+            String generate = "-m openapi_python_client generate --path openapi.json --config config.json --meta none"
+                    + " --output-path pinion --fail-on-warning";
+            run(python, generate.split(" ", -1));
+            String output = run(
+                    python,
+                    "calls.py",
+                    "http://127.0.0.1:" + api.port(),
+                    MemoryCluster.cid("one").toString(),
+                    MemoryCluster.cid("two").toString(),
+                    MemoryCluster.OTHER.toString());
+
+            assertThat(output).contains("called " + api.endpoints.endpoints().size() + " operations");
+            assertThat(api.cluster.addedEntries()).containsExactly("FILE a.txt one", "FILE b.txt two");
+        }
+    }
+
+    private static void provideOptionalServices(RunningApi api) {
+        QuorumState quorum = new QuorumState(3, MemoryCluster.SELF, List.of());
+        HistoryReport report = new HistoryReport(7, 8, 9, List.of());
+        FollowerTemplate template = new FollowerTemplate("{}", List.of());
+        api.services.put(Quorum.class, () -> CompletableFuture.completedFuture(quorum));
+        api.services.put(History.class, (dryRun, force) -> CompletableFuture.completedFuture(report));
+        api.services.put(FollowerTemplates.class, () -> CompletableFuture.completedFuture(template));
+        api.services.put(
+                PeerRemoval.class, (peer, force) -> Cursor.of(List.of(new PeerRemoval.Progress(1, 0, 0, true))));
+        api.services.put(ClusterHealth.class, new ClusterHealth() {
+            @Override
+            public List<ClusterProblem> problems() {
+                return List.of();
+            }
+
+            @Override
+            public List<ClusterProblem> past() {
+                return List.of();
+            }
+        });
+    }
+
+    private static EventLog endingAfterReplay(MemoryEventLog log) {
+        return new EventLog() {
+            @Override
+            public void publish(Event event) {
+                log.publish(event);
+            }
+
+            @Override
+            public EventReader open(String afterId, Runnable onAvailable) {
+                EventReader reader = log.open(afterId, onAvailable);
+                log.close();
+                return reader;
+            }
+        };
+    }
+
+    private String run(String python, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(python));
+        command.addAll(List.of(arguments));
+        Path output = folder.resolve("output.txt");
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        String text = Files.readString(output);
+        assertThat(process.exitValue()).as(text).isZero();
+        return text;
+    }
+}
