@@ -143,7 +143,7 @@ class RaftFaultsTest {
             Await.until(
                     "it says what it waits for",
                     RaftPeers.LIMIT,
-                    () -> early.log().contains("tells whether it is still a member") ? "" : "it does not",
+                    () -> early.log().contains("reports whether it is still a member") ? "" : "it does not",
                     early::log);
             for (TestPeer peer : List.of(first, peers.besides(first, early))) {
                 peer.startWithoutWaiting("--bootstrap", first.clusterAddress());

@@ -14,7 +14,6 @@
 package org.pinion.consensus.crdt;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +35,20 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.consensus.common.Answers;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.gossip.HeadsTopic;
+import org.pinion.consensus.crdt.replica.Replica;
+import org.pinion.consensus.crdt.replica.ReplicaStorage;
+import org.pinion.consensus.crdt.store.SnapshotRows;
+import org.pinion.consensus.crdt.support.CrdtSettings;
+import org.pinion.consensus.crdt.support.FaultLog;
+import org.pinion.consensus.crdt.support.TrustedPeers;
+import org.pinion.consensus.crdt.transport.DagBlockstore;
+import org.pinion.consensus.crdt.transport.DagStream;
+import org.pinion.consensus.crdt.transport.DagStreamClient;
+import org.pinion.consensus.crdt.transport.DagStreamServer;
+import org.pinion.consensus.crdt.transport.SnapshotSender;
+import org.pinion.consensus.crdt.writes.LocalWrites;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.libp2p.api.BlockExchanges;
@@ -57,7 +70,6 @@ import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Space;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
@@ -76,10 +88,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pin set as a Merkle-CRDT, compatible with the reference's: heads on a topic named after the cluster, nodes by block
- * exchange on the cluster host. An operation is on disk, and in this peer's pin set, before it completes.
+ * The pin set as a Merkle-CRDT that is compatible with the reference's. Heads are announced on a topic named after the
+ * cluster, and nodes are fetched by block exchange on the cluster host. An operation completes only when it is durable
+ * and visible in this peer's pin set.
  *
- * @spec docs/develop/protocols.md "CRDT consensus"
+ * @spec docs/protocols.md "CRDT consensus"
  */
 @Component(
         name = "org.pinion.consensus.crdt",
@@ -98,7 +111,7 @@ import org.slf4j.LoggerFactory;
 public final class CrdtConsensus
         implements Consensus, Membership, TrustPolicy, History, NamedCluster, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
-    /** Code of the problem that changes of the pin set are missing. */
+    /** The problem code for a peer that lags behind the others. */
     private static final String BEHIND = "crdt-behind";
 
     private static final Duration BEHIND_PATIENCE = Duration.ofMinutes(1);
@@ -108,8 +121,8 @@ public final class CrdtConsensus
 
     private final PeerId self;
     private final Host host;
-    private final Peerstore peerstore;
-    private final Trust trust;
+
+    private final TrustedPeers trust;
     private final Lane lane;
     private final Workers workers;
     private final Workers streams;
@@ -124,27 +137,18 @@ public final class CrdtConsensus
     private final Part<PinCodec> codec;
     private final Part<Monitor> monitor;
     private final Part<ClusterConfig> config;
-    private final Complaints complaints;
+
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private volatile Settings settings;
+    private volatile CrdtSettings settings;
     private volatile boolean follower;
     private volatile boolean closed;
-    /** What {@link #peer} works with; in the lane. */
-    private Replica.@Nullable Storage storage;
+    /** The storage that {@link #peer} currently uses. Confined to the lane. */
+    private @Nullable ReplicaStorage storage;
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
     private volatile List<PinsetListener> listeners = List.of();
 
-    /**
-     * The network of this peer.
-     *
-     * @param host the cluster host
-     * @param pubsub publish-subscribe on that host
-     * @param exchanges opens block exchange on it
-     */
-    record Network(Host host, PubSub pubsub, BlockExchanges exchanges) {}
-
-    /** Joins the topic; everything else begins when there are a datastore and a pin set. */
+    /** Joins the topic. Replication starts once a datastore and a pin set are available. */
     @Activate
     public CrdtConsensus(
             BundleContext context,
@@ -154,20 +158,25 @@ public final class CrdtConsensus
             @Reference Executors executors,
             @Reference Secrets secrets,
             Map<String, Object> properties) {
-        this(new Network(host, pubsub, exchanges), context, executors, secrets.peerId(), Settings.of(properties));
+        this(
+                new CrdtNetwork(host, pubsub, exchanges),
+                context,
+                executors,
+                secrets.peerId(),
+                CrdtSettings.of(properties));
     }
 
-    CrdtConsensus(Network network, BundleContext context, Executors executors, PeerId self, Settings settings) {
+    CrdtConsensus(CrdtNetwork network, BundleContext context, Executors executors, PeerId self, CrdtSettings settings) {
         this.self = self;
         this.settings = settings;
         host = network.host();
-        peerstore = host.peerstore();
-        trust = new Trust(self, settings);
-        complaints = new Complaints(executors::nanoTime);
+
+        trust = new TrustedPeers(self, settings);
+        FaultLog faults = new FaultLog(executors::nanoTime);
         lane = executors.lane("consensus.crdt", MAX_TASKS);
         workers = executors.workers("consensus.crdt.announce", 1, MAX_ANNOUNCEMENTS);
-        // one stream comes in at a time, beside those that go out
-        streams = executors.workers("consensus.crdt.streams", 1 + DagSource.MAX_STREAMS, 1);
+        // One thread for the inbound stream and one for each outbound stream.
+        streams = executors.workers("consensus.crdt.streams", 1 + DagStreamServer.MAX_STREAMS, 1);
         answers = new Answers(executors, "consensus.crdt.answers");
         parts = new Parts(context);
         datastore = parts.of(Datastore.class);
@@ -176,10 +185,10 @@ public final class CrdtConsensus
         codec = parts.of(PinCodec.class);
         monitor = parts.of(Monitor.class);
         config = parts.of(ClusterConfig.class);
-        topic = new HeadsTopic(network.pubsub(), settings.clusterName(), trust, complaints);
+        topic = new HeadsTopic(network.pubsub(), settings.clusterName(), trust, faults);
         try {
-            exchange =
-                    network.exchanges().open(network.host(), new DagBlocks(datastore::now), ExchangeSettings.DEFAULT);
+            exchange = network.exchanges()
+                    .open(network.host(), new DagBlockstore(datastore::now), ExchangeSettings.DEFAULT);
         } catch (RuntimeException e) {
             topic.close();
             lane.close();
@@ -191,21 +200,21 @@ public final class CrdtConsensus
         }
         SplittableRandom random = new SplittableRandom(executors.nanoTime() ^ self.hashCode());
         peer = new CrdtPeer(
-                new CrdtPeer.Means(
+                new CrdtPeer.Context(
                         lane,
                         workers,
                         topic.topic(),
                         exchange,
-                        new DagDownloads(host, trust::isTrusted, streams, lane),
+                        new DagStreamClient(host, trust::isTrusted, streams, lane),
                         () -> listeners,
                         answers,
                         random,
-                        complaints,
+                        faults,
                         new LastingProblem(BEHIND, BEHIND_PATIENCE, executors)),
                 settings);
         peer.configure(settings, false);
-        DagSource source = new DagSource(datastore::now, streams, executors::nanoTime);
-        SnapshotSource sets = new SnapshotSource(datastore::now, peer::snapshot);
+        DagStreamServer source = new DagStreamServer(datastore::now, streams, executors::nanoTime);
+        SnapshotSender sets = new SnapshotSender(datastore::now, peer::snapshot);
         host.handle(DagStream.PROTOCOL, source::accept);
         host.handle(SnapshotRows.PROTOCOL, stream -> source.accept(stream, sets::send));
         parts.listen(this::partsChanged);
@@ -214,12 +223,12 @@ public final class CrdtConsensus
         configChanged();
     }
 
-    /** Takes intervals, limits, batching and trusted peers at once. */
+    /** Applies changed intervals, limits, batching and trusted peers immediately. */
     @Modified
     public void modified(Map<String, Object> properties) {
-        Settings changed = Settings.of(properties);
+        CrdtSettings changed = CrdtSettings.of(properties);
         if (!changed.clusterName().equals(settings.clusterName())) {
-            LOG.warn("crdt.cluster_name: {} counts from the next start on", changed.clusterName());
+            LOG.warn("crdt.cluster_name: {} takes effect at the next start", changed.clusterName());
         }
         settings = changed;
         trust.configure(changed);
@@ -239,9 +248,9 @@ public final class CrdtConsensus
         PinState state = pins.now();
         PinStateWriter changes = writer.now();
         PinCodec form = codec.now();
-        Replica.Storage now = store == null || state == null || changes == null || form == null
+        ReplicaStorage now = store == null || state == null || changes == null || form == null
                 ? null
-                : new Replica.Storage(store, state, changes, form);
+                : new ReplicaStorage(store, state, changes, form);
         if (Objects.equals(now, storage)) {
             return;
         }
@@ -258,8 +267,8 @@ public final class CrdtConsensus
                     Long.toUnsignedString(replica.heads().maxHeight()),
                     now.pins().size());
             peer.use(replica);
-            // only now: whoever announces heads because we came should be heard
-            topic.subscribe(peer);
+            // Subscribe last, so that the heads which peers announce in response can be merged.
+            topic.subscribe(peer::received, peer::joined);
             ready.complete(null);
         } catch (RuntimeException e) {
             LOG.error("the CRDT cannot be opened: {}", e.getMessage());
@@ -328,62 +337,10 @@ public final class CrdtConsensus
 
     @Override
     public CompletionStage<HistoryReport> compact(boolean dryRun, boolean force) {
-        List<HistoryReport.Need> needs = needs();
-        if (!needs.isEmpty() && !dryRun && !force) {
-            HistoryReport.Need first = needs.get(0);
-            return CompletableFuture.failedFuture(new ClusterException(
-                    ErrorCode.FORBIDDEN,
-                    "peer " + first.peer() + " " + first.reason()
-                            + (needs.size() > 1 ? ", and there are " + (needs.size() - 1) + " more such peers" : "")
-                            + "; nothing was changed. See the dry run, and force it if no such peer will need it"));
-        }
-        // a peer of the reference would take what is taken back for unpinned
-        return peer.compact(dryRun, needs.isEmpty()).thenCompose(done -> {
-            HistoryReport report = new HistoryReport(done.nodes(), done.tombstones(), done.bytes(), needs);
-            return dryRun ? CompletableFuture.completedFuture(report) : packed(report);
-        });
-    }
-
-    /** The same when the datastore has given the room back, which takes a while. */
-    private CompletionStage<HistoryReport> packed(HistoryReport report) {
-        CompletableFuture<HistoryReport> packed = new CompletableFuture<>();
-        try {
-            streams.execute(() -> {
-                try {
-                    Datastore store = datastore.now();
-                    if (store != null) {
-                        store.compact(Space.DAG);
-                        store.compact(Space.ELEMENTS);
-                    }
-                    packed.complete(report);
-                } catch (RuntimeException e) {
-                    packed.completeExceptionally(ClusterException.of(e));
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            // peers are being served: the datastore packs by itself, later
-            packed.complete(report);
-        }
-        return packed;
-    }
-
-    /** Peers that cannot take the set of another one, or of which that is not known. */
-    private List<HistoryReport.Need> needs() {
-        TreeSet<PeerId> others = new TreeSet<>(peers());
+        Set<PeerId> others = new TreeSet<>(peers());
         others.addAll(settings.trustedPeers());
         others.remove(self);
-        List<HistoryReport.Need> needs = new ArrayList<>();
-        for (PeerId other : others) {
-            Set<String> protocols = Set.copyOf(peerstore.protocols(other));
-            if (protocols.isEmpty()) {
-                needs.add(new HistoryReport.Need(
-                        other, "is away, so it is not known whether it needs the whole history"));
-            } else if (!protocols.contains(SnapshotRows.PROTOCOL)) {
-                needs.add(new HistoryReport.Need(
-                        other, "runs IPFS Cluster or an older Pinion, which read the whole history when they join"));
-            }
-        }
-        return needs;
+        return new CompactionRequest(peer, host.peerstore(), datastore::now, streams).run(others, dryRun, force);
     }
 
     @Override
@@ -405,7 +362,7 @@ public final class CrdtConsensus
     @Override
     public void trust(PeerId trusted) {
         trust.trust(trusted);
-        peerstore.addAddresses(trusted, peerstore.addresses(trusted), Peerstore.PERMANENT);
+        host.peerstore().addAddresses(trusted, host.peerstore().addresses(trusted), Peerstore.PERMANENT);
     }
 
     @Override
@@ -413,12 +370,12 @@ public final class CrdtConsensus
         trust.distrust(distrusted);
     }
 
-    /** Who hears of changes; the framework sets the field itself. */
+    /** Sets the listeners in tests; in a running peer the framework injects them. */
     void setListeners(List<PinsetListener> some) {
         listeners = List.copyOf(some);
     }
 
-    /** While there is no cluster section, what it said last counts. */
+    /** While the cluster section is unavailable, its last value stays in effect. */
     private void configChanged() {
         ClusterConfig now = config.now();
         if (now != null) {
@@ -426,19 +383,19 @@ public final class CrdtConsensus
         }
     }
 
-    /** Takes no writes and announces nothing, or does again. */
+    /** Switches follower mode, in which this peer accepts no writes and announces nothing. */
     void follow(boolean only) {
         follower = only;
         peer.configure(settings, only);
     }
 
-    /** Writes what waits, then leaves the topic and ends the exchange. */
+    /** Flushes pending writes, then leaves the topic and closes the block exchange. */
     @Deactivate
     public void close() {
         closed = true;
         host.unhandle(DagStream.PROTOCOL);
         host.unhandle(SnapshotRows.PROTOCOL);
-        topic.silence();
+        topic.unsubscribe();
         peer.close(CLOSE_TIMEOUT);
         answers.close();
         streams.close();

@@ -26,6 +26,22 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.crdt.compaction.CompactionTask;
+import org.pinion.consensus.crdt.compaction.DagCompaction;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.gossip.AnnouncementLimiter;
+import org.pinion.consensus.crdt.gossip.HeadsAnnouncer;
+import org.pinion.consensus.crdt.replica.CatchUpUnpins;
+import org.pinion.consensus.crdt.replica.Replica;
+import org.pinion.consensus.crdt.store.DagHeads;
+import org.pinion.consensus.crdt.store.SnapshotRows;
+import org.pinion.consensus.crdt.support.CrdtSettings;
+import org.pinion.consensus.crdt.support.FaultLog;
+import org.pinion.consensus.crdt.sync.DagFetcher;
+import org.pinion.consensus.crdt.sync.MergeTarget;
+import org.pinion.consensus.crdt.transport.DagStreamClient;
+import org.pinion.consensus.crdt.writes.LocalWrites;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
@@ -42,108 +58,93 @@ import org.pinion.spi.observations.Figure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The moving part: takes operations and announcements, and writes and merges on one lane, which owns all fields. */
-final class CrdtPeer implements Walker.Target {
+/**
+ * Coordinates replication: accepts local operations and remote announcements, and performs all writes and merges on one
+ * lane, which owns the mutable fields.
+ */
+final class CrdtPeer implements MergeTarget {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
     private static final int MAX_UNSYNCED = 10_000;
-    /** For one sync of all that is merged meanwhile; listeners hear of it that much later. */
+    /** Merges within this delay share one fsync. Listeners are notified only after it. */
     private static final Duration SYNC_DELAY = Duration.ofMillis(30);
 
     private static final Duration SYNC_AGAIN = Duration.ofSeconds(10);
 
     private final Lane lane;
-    private final Complaints complaints;
+    private final FaultLog faults;
     private final BlockExchange exchange;
-    private final Announcer announcer;
-    private final Walker walker;
+    private final HeadsAnnouncer announcer;
+    private final DagFetcher fetcher;
     private final LocalWrites writes;
-    private final MessageGate gate;
+    private final AnnouncementLimiter limiter;
     private final ChangeFeed feed;
-    private volatile Settings settings;
+    private volatile CrdtSettings settings;
     private volatile boolean follower;
-    private final LastingProblem late;
-    /** Of {@link #replica}, for other threads. */
-    private volatile @Nullable Heads shownHeads;
+    private final LastingProblem lagProblem;
+    /** The heads of {@link #replica}, published for other threads. */
+    private volatile @Nullable DagHeads shownHeads;
 
     private final LongAdder written = new LongAdder();
     private final LongAdder merged = new LongAdder();
-    private final AtomicReference<@Nullable Compacting> compacting = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompactionTask> compacting = new AtomicReference<>();
     private @Nullable Replica replica;
     private Cancellable rebroadcastTimer = () -> {};
     private Cancellable repairTimer = () -> {};
 
     /**
-     * What a peer works with.
+     * The collaborators of a peer.
      *
-     * @param lane writes, merges and decides
-     * @param workers signs
-     * @param topic where heads are announced
-     * @param exchange fetches nodes and serves ours
-     * @param downloads fetches many nodes at once
-     * @param listeners who hears of changes, best read each time
-     * @param answers tells callers that their pins are written
-     * @param random for times
-     * @param complaints where faults of others are logged
-     * @param late tells that changes are missing for long
+     * @param lane runs all writes and merges
+     * @param workers signs announcements
+     * @param topic the topic on which heads are announced
+     * @param exchange fetches single nodes and serves local ones
+     * @param downloads fetches streams of nodes and snapshots
+     * @param listeners supplies the current listeners for changes of the pin set
+     * @param answers completes the futures of callers
+     * @param random the source of jitter
+     * @param faults logs recurring faults
+     * @param late reports a problem when this peer lags behind for long
      */
-    record Means(
+    record Context(
             Lane lane,
             Workers workers,
             Topic topic,
             BlockExchange exchange,
-            DagDownloads downloads,
+            DagStreamClient downloads,
             Supplier<List<PinsetListener>> listeners,
             Answers answers,
             RandomGenerator random,
-            Complaints complaints,
+            FaultLog faults,
             LastingProblem late) {}
 
-    CrdtPeer(Means means, Settings settings) {
+    CrdtPeer(Context context, CrdtSettings settings) {
         this.settings = settings;
-        lane = means.lane();
-        complaints = means.complaints();
-        late = means.late();
-        feed = new ChangeFeed(means.listeners());
-        exchange = means.exchange();
-        announcer = new Announcer(lane, means.workers(), means.topic(), this::heads, means.random());
-        gate = new MessageGate(complaints);
-        walker = new Walker(lane, exchange, means.downloads(), this, complaints);
+        lane = context.lane();
+        faults = context.faults();
+        lagProblem = context.late();
+        feed = new ChangeFeed(context.listeners());
+        exchange = context.exchange();
+        announcer = new HeadsAnnouncer(lane, context.workers(), context.topic(), this::heads, context.random());
+        limiter = new AnnouncementLimiter(faults);
+        fetcher = new DagFetcher(lane, exchange, context.downloads(), this, faults);
         writes = new LocalWrites(
-                lane, this::replica, () -> this.settings, feed, means.answers(), this::announceWritten, complaints);
+                lane, this::replica, () -> this.settings, feed, context.answers(), this::announceWritten, faults);
     }
 
-    /** Whether changes of others are missing here for long. Any thread. */
+    /** Reports a problem if this peer has lagged behind the others for long. Thread-safe. */
     List<Problem> problems() {
-        return late.look(
-                walker.isBehind()
-                        ? "changes of the pin set that other peers have are missing here, " + walker.lacking()
-                                + " nodes of the CRDT are being fetched; see whether the peers reach each other"
+        return lagProblem.look(
+                fetcher.isBehind()
+                        ? "this peer's pin set is behind the other peers: " + fetcher.missingCount()
+                                + " CRDT nodes are being fetched; check that the peers can reach each other"
                                 + " (\"ipfs-cluster-ctl health graph\")"
                         : null);
     }
 
-    /** How the DAG stands. Any thread. */
+    /** Returns the metrics of the DAG. Thread-safe. */
     List<Figure> figures() {
-        Heads heads = shownHeads;
-        return heads == null
-                ? List.of()
-                : List.of(
-                        Figure.gauge("pinion_crdt_heads", "Heads of the CRDT's DAG", heads.size()),
-                        Figure.gauge("pinion_crdt_height", "Height of the CRDT's DAG", heads.highest()),
-                        Figure.gauge(
-                                "pinion_crdt_missing_nodes",
-                                "Nodes of the CRDT's DAG that others have and this peer fetches",
-                                walker.lacking()),
-                        deltas("here", written),
-                        deltas("others", merged));
-    }
-
-    private static Figure deltas(String from, LongAdder count) {
-        return Figure.counter(
-                        "pinion_crdt_deltas",
-                        "Groups of changes that became part of the pin set, by origin",
-                        count.sum())
-                .with("from", from);
+        DagHeads heads = shownHeads;
+        return heads == null ? List.of() : CrdtFigures.of(heads, fetcher.missingCount(), written, merged);
     }
 
     private List<Cid> heads() {
@@ -161,8 +162,8 @@ final class CrdtPeer implements Walker.Target {
         return settings.rebroadcastInterval();
     }
 
-    /** Starts the timers, or starts them anew with other settings. Any thread. */
-    void configure(Settings newSettings, boolean isFollower) {
+    /** Starts the timers, or restarts them with new settings. Thread-safe. */
+    void configure(CrdtSettings newSettings, boolean isFollower) {
         settings = newSettings;
         follower = isFollower;
         lane.execute(() -> {
@@ -184,16 +185,16 @@ final class CrdtPeer implements Walker.Target {
     private void scheduleRepair() {
         if (!settings.repairInterval().isZero()) {
             repairTimer = lane.schedule(settings.repairInterval(), () -> {
-                walker.retry();
+                fetcher.retry();
                 scheduleRepair();
             });
         }
     }
 
-    /** Another storage, or none. In the lane. */
+    /** Switches to another replica, or to none. Call it on the lane. */
     void use(@Nullable Replica newReplica) {
         lane.assertInside();
-        feed.synced(List.of()); // a store that goes away syncs itself
+        feed.synced(List.of()); // A datastore fsyncs when it is closed.
         replica = newReplica;
         shownHeads = newReplica == null ? null : newReplica.heads();
         if (newReplica == null) {
@@ -201,33 +202,33 @@ final class CrdtPeer implements Walker.Target {
         }
         deferUnpins(newReplica);
         adopt(newReplica);
-        lookForMissing(newReplica);
+        scanForMissing(newReplica);
         writes.flushIfDue();
-        walker.restart();
-        writes.storeCame();
+        fetcher.restart();
+        writes.storeAvailable();
         announcer.announceHeads();
     }
 
-    /** A DAG that is marked as dirty is looked through, between other work. */
-    private void lookForMissing(Replica here) {
+    /** Scans a DAG that is marked dirty for missing nodes, one page per task. */
+    private void scanForMissing(Replica here) {
         if (here != replica || !here.isDirty()) {
             return;
         }
         try {
-            here.lookForMissing();
+            here.scanForMissing();
             if (!here.isDirty()) {
-                LOG.info("the DAG was looked through: what is missing is fetched");
-                walker.retry();
+                LOG.info("finished scanning the DAG; fetching the missing nodes");
+                fetcher.retry();
             }
-            lane.execute(() -> lookForMissing(here));
+            lane.execute(() -> scanForMissing(here));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("looking for missing nodes ends: {}", closed.getMessage());
+            LOG.debug("stopped scanning for missing nodes: {}", closed.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("could not look for missing nodes of the DAG, run \"state verify\": {}", e.toString());
+            LOG.error("could not scan the DAG for missing nodes, run \"state verify\": {}", e.toString());
         }
     }
 
-    /** Imported pins become part of the DAG, between other work. */
+    /** Adds imported pins to the DAG, one node per task. */
     private void adopt(Replica here) {
         if (here != replica || !here.hasPinsToAdopt()) {
             return;
@@ -240,13 +241,13 @@ final class CrdtPeer implements Walker.Target {
             announceWritten(written);
             lane.execute(() -> adopt(here));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("adopting ends: {}", closed.getMessage());
+            LOG.debug("stopped adding imported pins to the DAG: {}", closed.getMessage());
         } catch (RuntimeException e) {
             LOG.error("could not put imported pins into the DAG: {}", e.toString());
         }
     }
 
-    /** Queues an operation. Any thread. */
+    /** Queues an operation. Thread-safe. */
     CompletionStage<Void> submit(SetKey key, byte @Nullable [] value) {
         return writes.submit(key, value);
     }
@@ -259,26 +260,26 @@ final class CrdtPeer implements Walker.Target {
         }
     }
 
-    /** Takes announced heads; too many at once are dropped, they are announced again. Any thread. */
+    /** Accepts announced heads. Under overload they are dropped, and arrive with a later rebroadcast. Thread-safe. */
     void received(PeerId author, List<Cid> heads) {
-        if (!gate.enter(author)) {
+        if (!limiter.tryAcquire(author)) {
             return;
         }
         boolean accepted = next(() -> {
-            gate.left(author);
+            limiter.release(author);
             announcer.seen(heads);
-            walker.announced(author, heads);
+            fetcher.announced(author, heads);
         });
         if (!accepted) {
-            gate.left(author);
+            limiter.release(author);
         }
     }
 
-    /** A peer subscribed the topic: it may know nothing, or what we miss. Any thread. */
+    /** Handles a peer that subscribed to the topic: it may need our heads, or have nodes that we lack. Thread-safe. */
     void joined() {
         next(() -> {
-            announcer.newcomer();
-            walker.retry();
+            announcer.peerJoined();
+            fetcher.retry();
         });
     }
 
@@ -292,7 +293,7 @@ final class CrdtPeer implements Walker.Target {
     }
 
     private void deferUnpins(Replica here) {
-        here.unpins().begin(new CatchUpUnpins.Means(lane, () -> here == replica, here::isComplete, this::changed));
+        here.unpins().begin(new CatchUpUnpins.Context(lane, () -> here == replica, here::isComplete, this::changed));
     }
 
     @Override
@@ -313,7 +314,7 @@ final class CrdtPeer implements Walker.Target {
         try {
             lane.schedule(delay, this::syncChanges);
         } catch (RejectedExecutionException e) {
-            LOG.debug("closing syncs: {}", e.getMessage());
+            LOG.debug("fsync is left to the shutdown: {}", e.getMessage());
         }
     }
 
@@ -326,12 +327,12 @@ final class CrdtPeer implements Walker.Target {
             here.sync();
             feed.synced(List.of());
         } catch (RuntimeException e) {
-            complaints.notWritten("merged pins", e);
+            faults.writeFailed("merged pins", e);
             syncAfter(SYNC_AGAIN);
         }
     }
 
-    /** The set as it is now, for another peer; null while there is no datastore. Any thread. */
+    /** Opens a snapshot for another peer; the result is null while there is no datastore. Thread-safe. */
     CompletableFuture<@Nullable SnapshotRows> snapshot() {
         CompletableFuture<@Nullable SnapshotRows> opened = new CompletableFuture<>();
         lane.execute(() -> {
@@ -349,17 +350,19 @@ final class CrdtPeer implements Walker.Target {
     }
 
     /**
-     * Makes the stored history small, between other work. Any thread. Fails with {@code UNAVAILABLE} while that is under way.
+     * Compacts the history in the background. Fails with {@code UNAVAILABLE} while another compaction runs.
+     * Thread-safe.
      *
-     * @param dryRun only count
-     * @param tidy also take back elements that were replaced; every peer hears of that
+     * @param dryRun whether to count only
+     * @param tombstoneSuperseded whether to tombstone superseded elements too; those tombstones are replicated to every peer
      */
-    CompletionStage<Compaction> compact(boolean dryRun, boolean tidy) {
-        Compacting next = new Compacting(lane, this::replica, this::announceWritten, dryRun, tidy && !follower);
-        Compacting before = compacting.getAndUpdate(old -> old == null || old.isDone() ? next : old);
+    CompletionStage<DagCompaction> compact(boolean dryRun, boolean tombstoneSuperseded) {
+        CompactionTask next = new CompactionTask(
+                lane, this::replica, this::announceWritten, dryRun, tombstoneSuperseded && !follower);
+        CompactionTask before = compacting.getAndUpdate(old -> old == null || old.isDone() ? next : old);
         if (before != null && !before.isDone()) {
             return CompletableFuture.failedFuture(new ClusterException(
-                    ErrorCode.UNAVAILABLE, "the history is being compacted already; wait for its end"));
+                    ErrorCode.UNAVAILABLE, "a compaction is already running; wait until it has finished"));
         }
         return next.start();
     }
@@ -374,15 +377,15 @@ final class CrdtPeer implements Walker.Target {
         }
     }
 
-    /** Writes what waits and ends. Blocks; not in the lane. */
-    void close(Duration atMost) {
-        writes.refuse();
+    /** Flushes pending writes and stops. It blocks, so it must not be called on the lane. */
+    void close(Duration timeout) {
+        writes.stopAccepting();
         next(() -> {
             writes.finish();
             syncChanges();
             announcer.finish();
         });
-        lane.close(atMost);
+        lane.close(timeout);
         writes.failWaiting();
     }
 }

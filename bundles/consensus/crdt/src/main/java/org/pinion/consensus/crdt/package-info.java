@@ -11,7 +11,10 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The pin set as a Merkle-CRDT: every peer writes, all converge. */
+/**
+ * The pin set as a Merkle-CRDT: every trusted peer can write, and all peers converge. This package holds the component
+ * and wires the sub-packages together on one lane.
+ */
 @NullMarked
 package org.pinion.consensus.crdt;
 

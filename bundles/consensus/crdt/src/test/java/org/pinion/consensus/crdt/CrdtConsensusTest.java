@@ -33,6 +33,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.TestSection;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.gossip.TopicName;
+import org.pinion.consensus.crdt.store.CrdtRows;
+import org.pinion.consensus.crdt.support.CrdtSettings;
+import org.pinion.consensus.crdt.transport.DagStream;
+import org.pinion.consensus.crdt.transport.DagStreamServer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -46,7 +52,7 @@ import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.flow.Cursor;
 
 class CrdtConsensusTest {
-    private static final Settings OPEN = TestPeer.settings(Map.of());
+    private static final CrdtSettings OPEN = TestPeer.settings(Map.of());
 
     @TempDir
     Path folder;
@@ -60,7 +66,7 @@ class CrdtConsensusTest {
         network.close();
     }
 
-    private TestPeer start(String name, Settings settings) {
+    private TestPeer start(String name, CrdtSettings settings) {
         TestPeer peer = TestPeer.start(network, folder.resolve(name), settings);
         peers.add(peer);
         return peer;
@@ -323,7 +329,8 @@ class CrdtConsensusTest {
 
     @Test
     void withBatchingAPinIsDurableAndReadableBeforeItsNodeExists() {
-        Settings batching = TestPeer.settings(Map.of("batching.max.batch.size", 100, "batching.max.batch.age", "1h"));
+        CrdtSettings batching =
+                TestPeer.settings(Map.of("batching.max.batch.size", 100, "batching.max.batch.age", "1h"));
         TestPeer one = start("a", batching);
         TestPeer two = start("b", OPEN);
         for (int i = 0; i < 99; i++) {
@@ -341,7 +348,8 @@ class CrdtConsensusTest {
 
     @Test
     void aBatchIsWrittenAtStopAndAfterARestart() throws Exception {
-        Settings batching = TestPeer.settings(Map.of("batching.max.batch.size", 100, "batching.max.batch.age", "1h"));
+        CrdtSettings batching =
+                TestPeer.settings(Map.of("batching.max.batch.size", 100, "batching.max.batch.age", "1h"));
         TestPeer one = start("a", batching);
         one.pin(1, "one").join();
         one.pin(2, "two").join();
@@ -456,6 +464,6 @@ class CrdtConsensusTest {
                 .count();
 
         // of the other peer: its lane, the one that signs, and those of streams, which end when they are idle
-        assertThat(lanes).isLessThanOrEqualTo(2 + 1 + DagSource.MAX_STREAMS);
+        assertThat(lanes).isLessThanOrEqualTo(2 + 1 + DagStreamServer.MAX_STREAMS);
     }
 }

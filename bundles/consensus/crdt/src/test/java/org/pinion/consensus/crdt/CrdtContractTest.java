@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ConsensusContract;
 import org.pinion.spi.consensus.Consensus;
@@ -27,7 +28,7 @@ import org.pinion.spi.state.PinState;
 
 /** The CRDT does what every consensus does. */
 class CrdtContractTest extends ConsensusContract {
-    private static final Settings OPEN = TestPeer.settings(Map.of());
+    private static final CrdtSettings OPEN = TestPeer.settings(Map.of());
 
     @TempDir
     Path folder;

@@ -31,7 +31,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.consensus.crdt.Delta.Element;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.dag.Delta;
+import org.pinion.consensus.crdt.dag.Delta.Element;
+import org.pinion.consensus.crdt.dag.HeadsMessage;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.gossip.TopicName;
+import org.pinion.consensus.crdt.replica.ReplicaTest;
+import org.pinion.consensus.crdt.store.CrdtRows;
+import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
@@ -43,7 +51,7 @@ import org.pinion.state.ProtobufPinCodec;
 
 /** DAGs and messages that others made, well-meaning ones of every shape and hostile ones. */
 class ForeignDagTest {
-    private static final Settings OPEN = TestPeer.settings(Map.of());
+    private static final CrdtSettings OPEN = TestPeer.settings(Map.of());
     private static final String TOPIC = TopicName.of("ipfs-cluster");
 
     @TempDir
@@ -70,7 +78,7 @@ class ForeignDagTest {
         network.close();
     }
 
-    private TestPeer start(String name, Settings settings) {
+    private TestPeer start(String name, CrdtSettings settings) {
         TestPeer peer = TestPeer.start(network, folder.resolve(name), settings);
         peers.add(peer);
         return peer;

@@ -25,12 +25,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.TestSection;
+import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.datastore.Space;
 
 class HistoryTest {
-    private static final Settings OPEN = TestPeer.settings(Map.of());
+    private static final CrdtSettings OPEN = TestPeer.settings(Map.of());
     private static final int CHANGES = 3000;
 
     @TempDir
@@ -136,7 +137,7 @@ class HistoryTest {
         TestPeer here = start("here", TestPeer.newId());
         TestPeer away = start("away", TestPeer.newId());
         here.pin(1, "stays").join();
-        here.pin(200_000, "goes while it is away").join();
+        here.pin(200_000, "goes while it is unreachable").join();
         awaitEqual(here, away);
 
         network.cutOff(away.id, true);
@@ -151,7 +152,7 @@ class HistoryTest {
         TestPeer.await("what it wrote", () -> here.names().containsValue("written alone"));
         awaitEqual(here, away);
         assertThat(here.names()).hasSize(12).containsValue("after it").containsValue("after it, too");
-        assertThat(away.names()).doesNotContainValue("goes while it is away");
+        assertThat(away.names()).doesNotContainValue("goes while it is unreachable");
     }
 
     @Test
@@ -170,7 +171,7 @@ class HistoryTest {
         assertThat(refused)
                 .failsWithin(Duration.ofSeconds(5))
                 .withThrowableThat()
-                .withMessageContaining(other + " is away");
+                .withMessageContaining(other + " is unreachable");
         assertThat(peer.consensus
                         .compact(false, true)
                         .toCompletableFuture()

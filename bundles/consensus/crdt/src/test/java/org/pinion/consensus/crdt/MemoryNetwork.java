@@ -53,7 +53,7 @@ import org.pinion.libp2p.api.Topic;
 import org.pinion.libp2p.api.TopicListener;
 
 /** Peers in one process: topics and block exchange over plain calls on one thread, with faults on demand. */
-final class MemoryNetwork implements AutoCloseable {
+public final class MemoryNetwork implements AutoCloseable {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final Map<PeerId, Node> nodes = new HashMap<>();
     private final Set<PeerId> cutOff = new HashSet<>();
@@ -63,7 +63,7 @@ final class MemoryNetwork implements AutoCloseable {
     private volatile Predicate<Cid> stalled = cid -> false;
 
     /** Blocks that nobody delivers. */
-    void lose(Predicate<Cid> blocks) {
+    public void lose(Predicate<Cid> blocks) {
         lost = blocks;
     }
 
@@ -73,17 +73,17 @@ final class MemoryNetwork implements AutoCloseable {
     }
 
     /** How many streams were opened so far. */
-    int streams() {
+    public int streams() {
         return streams.get();
     }
 
     /** How many blocks the block exchange delivered so far. */
-    int exchanged() {
+    public int exchanged() {
         return exchanged.get();
     }
 
     /** Makes a peer that is there serve a protocol so. */
-    synchronized void handle(PeerId peer, String protocol, StreamHandler handler) {
+    public synchronized void handle(PeerId peer, String protocol, StreamHandler handler) {
         nodes.get(peer).handlers.put(protocol, handler);
     }
 
@@ -106,7 +106,7 @@ final class MemoryNetwork implements AutoCloseable {
     }
 
     /** Takes a peer off the network, or puts it back. */
-    synchronized void cutOff(PeerId peer, boolean off) {
+    public synchronized void cutOff(PeerId peer, boolean off) {
         if (off) {
             cutOff.add(peer);
         } else {
@@ -124,10 +124,10 @@ final class MemoryNetwork implements AutoCloseable {
                 .toList();
     }
 
-    synchronized CrdtConsensus.Network join(PeerId id) {
+    synchronized CrdtNetwork join(PeerId id) {
         Node node = new Node(id);
         nodes.put(id, node);
-        return new CrdtConsensus.Network(node.host(), node, (host, blocks, settings) -> {
+        return new CrdtNetwork(node.host(), node, (host, blocks, settings) -> {
             node.blocks = blocks;
             return node.new Exchange();
         });

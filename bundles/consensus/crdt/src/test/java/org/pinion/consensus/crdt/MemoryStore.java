@@ -27,19 +27,19 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /** A datastore in memory. */
-final class MemoryStore implements Datastore {
+public final class MemoryStore implements Datastore {
     /** What there is no room for. */
-    Predicate<WriteBatch> refused = batch -> false;
+    public Predicate<WriteBatch> refused = batch -> false;
 
     private final Map<Space, TreeMap<byte[], byte[]>> spaces = new EnumMap<>(Space.class);
 
-    MemoryStore() {
+    public MemoryStore() {
         for (Space space : Space.values()) {
             spaces.put(space, new TreeMap<>(java.util.Arrays::compareUnsigned));
         }
     }
 
-    TreeMap<byte[], byte[]> rows(Space space) {
+    public TreeMap<byte[], byte[]> rows(Space space) {
         return spaces.get(space);
     }
 

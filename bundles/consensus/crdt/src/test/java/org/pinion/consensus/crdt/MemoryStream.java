@@ -26,7 +26,7 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Stream;
 
 /** One end of a stream in memory; a write completes when little of what was written waits to be read. */
-final class MemoryStream implements Stream {
+public final class MemoryStream implements Stream {
     private static final int WINDOW_BYTES = 64 * 1024;
 
     private final String protocol;
@@ -42,7 +42,7 @@ final class MemoryStream implements Stream {
     }
 
     /** Two ends: the first one is that of {@code dialer}. */
-    static MemoryStream[] pair(String protocol, PeerId dialer, PeerId listener) {
+    public static MemoryStream[] pair(String protocol, PeerId dialer, PeerId listener) {
         Pipe there = new Pipe();
         Pipe back = new Pipe();
         return new MemoryStream[] {

@@ -27,6 +27,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.dag.Delta;
+import org.pinion.consensus.crdt.dag.DeltaCodec;
+import org.pinion.consensus.crdt.dag.HeadsMessage;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.gossip.TopicName;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Bytes and outcomes of the reference. */

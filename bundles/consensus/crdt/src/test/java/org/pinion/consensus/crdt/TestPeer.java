@@ -26,6 +26,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.pinion.config.TestSection;
+import org.pinion.consensus.crdt.replica.ReplicaTest;
+import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.multiformats.KeyType;
@@ -47,15 +49,15 @@ import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
 /** A whole consensus component on a real datastore, on a network in memory. */
-final class TestPeer implements AutoCloseable {
+public final class TestPeer implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 20;
     private static final ReentrantLock CHANGES = new ReentrantLock();
     private static final Condition CHANGED = CHANGES.newCondition();
 
-    final PeerId id;
-    final CrdtConsensus consensus;
+    public final PeerId id;
+    public final CrdtConsensus consensus;
     final TestServices services = new TestServices();
-    final PinStateComponent pins = new PinStateComponent(services.context());
+    public final PinStateComponent pins = new PinStateComponent(services.context());
     final List<String> events = new ArrayList<>();
     private final MemoryNetwork network;
     private final ExecutorsComponent executors = new ExecutorsComponent();
@@ -86,7 +88,8 @@ final class TestPeer implements AutoCloseable {
         }
     }
 
-    private TestPeer(MemoryNetwork network, PeerId id, Path folder, Settings settings, List<PinsetListener> listeners) {
+    private TestPeer(
+            MemoryNetwork network, PeerId id, Path folder, CrdtSettings settings, List<PinsetListener> listeners) {
         this.network = network;
         this.id = id;
         store = new RocksFactory().open(folder, Map.of());
@@ -110,27 +113,27 @@ final class TestPeer implements AutoCloseable {
         services.put(PinCodec.class, new ProtobufPinCodec());
     }
 
-    static TestPeer start(MemoryNetwork network, Path folder, Settings settings) {
+    public static TestPeer start(MemoryNetwork network, Path folder, CrdtSettings settings) {
         return start(network, newId(), folder, settings);
     }
 
-    static TestPeer start(MemoryNetwork network, PeerId id, Path folder, Settings settings) {
+    public static TestPeer start(MemoryNetwork network, PeerId id, Path folder, CrdtSettings settings) {
         return start(network, id, folder, settings, List.of());
     }
 
     static TestPeer start(
-            MemoryNetwork network, PeerId id, Path folder, Settings settings, List<PinsetListener> listeners) {
+            MemoryNetwork network, PeerId id, Path folder, CrdtSettings settings, List<PinsetListener> listeners) {
         TestPeer peer = new TestPeer(network, id, folder, settings, listeners);
         peer.consensus.ready().toCompletableFuture().join();
         return peer;
     }
 
-    static PeerId newId() {
+    public static PeerId newId() {
         return PeerId.of(PrivateKey.generate(KeyType.ED25519));
     }
 
-    static Settings settings(Map<String, ?> more) {
-        return Settings.of(TestSection.of("consensus.crdt", more));
+    public static CrdtSettings settings(Map<String, ?> more) {
+        return CrdtSettings.of(TestSection.of("consensus.crdt", more));
     }
 
     private void changed(String event) {
@@ -144,7 +147,7 @@ final class TestPeer implements AutoCloseable {
     }
 
     /** Waits until a condition holds that depends on what some peer merged. */
-    static void await(String what, BooleanSupplier condition) {
+    public static void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         CHANGES.lock();
         try {
@@ -161,7 +164,7 @@ final class TestPeer implements AutoCloseable {
         }
     }
 
-    List<String> events() {
+    public List<String> events() {
         CHANGES.lock();
         try {
             return List.copyOf(events);
@@ -170,16 +173,16 @@ final class TestPeer implements AutoCloseable {
         }
     }
 
-    CompletableFuture<Void> pin(int number, String name) {
+    public CompletableFuture<Void> pin(int number, String name) {
         return consensus.logPin(ReplicaTest.pin(number, name)).toCompletableFuture();
     }
 
-    CompletableFuture<Void> unpin(int number) {
+    public CompletableFuture<Void> unpin(int number) {
         return consensus.logUnpin(ReplicaTest.pin(number, "")).toCompletableFuture();
     }
 
     /** The names of all pins, by CID. */
-    Map<String, String> names() {
+    public Map<String, String> names() {
         Map<String, String> names = new TreeMap<>();
         try (Cursor<Pin> cursor = pins.list(null)) {
             for (Pin pin = cursor.next(); pin != null; pin = cursor.next()) {
@@ -189,7 +192,7 @@ final class TestPeer implements AutoCloseable {
         return names;
     }
 
-    OpenDatastore store() {
+    public OpenDatastore store() {
         return store;
     }
 

@@ -26,6 +26,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.replica.PinOperation;
+import org.pinion.consensus.crdt.replica.Replica;
+import org.pinion.consensus.crdt.replica.ReplicaStorage;
+import org.pinion.consensus.crdt.store.CrdtRows;
+import org.pinion.consensus.crdt.store.SetView;
+import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multibase;
 import org.pinion.ipld.multiformats.Multihash;
@@ -39,42 +47,42 @@ import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
 /** A replica in memory. */
-final class TestReplica {
-    final MemoryStore store = new MemoryStore();
-    final TestServices services = new TestServices();
-    final PinStateComponent pins = new PinStateComponent(services.context());
-    final ProtobufPinCodec codec = new ProtobufPinCodec();
-    final List<PinChange> changes = new ArrayList<>();
-    Replica replica;
+public final class TestReplica {
+    public final MemoryStore store = new MemoryStore();
+    public final TestServices services = new TestServices();
+    public final PinStateComponent pins = new PinStateComponent(services.context());
+    public final ProtobufPinCodec codec = new ProtobufPinCodec();
+    public final List<PinChange> changes = new ArrayList<>();
+    public Replica replica;
 
-    TestReplica() {
+    public TestReplica() {
         services.put(Datastore.class, store);
         reopen();
     }
 
-    void reopen() {
-        replica = new Replica(new Replica.Storage(store, pins, pins, codec));
+    public void reopen() {
+        replica = new Replica(new ReplicaStorage(store, pins, pins, codec));
     }
 
     /** What a caller does: null values remove. */
-    List<Cid> commit(Map<String, byte[]> values) {
-        List<Operation> group = new ArrayList<>();
-        values.forEach((key, value) -> group.add(new Operation(SetKey.of(key), value, new CompletableFuture<>())));
+    public List<Cid> commit(Map<String, byte[]> values) {
+        List<PinOperation> group = new ArrayList<>();
+        values.forEach((key, value) -> group.add(new PinOperation(SetKey.of(key), value, new CompletableFuture<>())));
         Replica.Written written = replica.commit(group);
         changes.addAll(written.changes());
         return written.nodes();
     }
 
-    static Operation put(Pin pin) {
-        return new Operation(SetKey.of(pin.cid()), new ProtobufPinCodec().encode(pin), new CompletableFuture<>());
+    public static PinOperation put(Pin pin) {
+        return new PinOperation(SetKey.of(pin.cid()), new ProtobufPinCodec().encode(pin), new CompletableFuture<>());
     }
 
-    static Operation remove(Pin pin) {
-        return new Operation(SetKey.of(pin.cid()), null, new CompletableFuture<>());
+    public static PinOperation remove(Pin pin) {
+        return new PinOperation(SetKey.of(pin.cid()), null, new CompletableFuture<>());
     }
 
     /** Hears of heads and walks down, asking {@code source} in a random order. */
-    void hear(List<Cid> heads, Function<Cid, byte[]> source, Random random) {
+    public void hear(List<Cid> heads, Function<Cid, byte[]> source, Random random) {
         Deque<Cid> wanted = new ArrayDeque<>();
         for (Cid head : heads) {
             if (!replica.has(head.multihash()) && !replica.isWanted(head.multihash())) {
@@ -87,19 +95,19 @@ final class TestReplica {
         }
     }
 
-    List<Cid> merge(Cid node, Function<Cid, byte[]> source, boolean announced) {
+    public List<Cid> merge(Cid node, Function<Cid, byte[]> source, boolean announced) {
         DagNode read = DagNode.parse(node.multihash(), source.apply(node));
         Replica.Merged merged = replica.merge(read, announced);
         changes.addAll(merged.changes());
         return merged.wanted();
     }
 
-    byte[] block(Cid cid) {
+    public byte[] block(Cid cid) {
         return store.get(Space.DAG, cid.multihash().bytes());
     }
 
     /** The values of all keys. */
-    TreeMap<String, String> values() {
+    public TreeMap<String, String> values() {
         TreeMap<String, String> values = new TreeMap<>();
         StoredSet set = new StoredSet(store);
         store.rows(Space.ELEMENTS).forEach((row, value) -> {
@@ -113,7 +121,7 @@ final class TestReplica {
     }
 
     /** The pins as they are listed. */
-    List<Pin> pinList() {
+    public List<Pin> pinList() {
         List<Pin> list = new ArrayList<>();
         try (Cursor<Pin> cursor = pins.list(null)) {
             for (Pin pin = cursor.next(); pin != null; pin = cursor.next()) {
@@ -124,7 +132,7 @@ final class TestReplica {
     }
 
     /** Everything, under the keys of the reference's datastore. */
-    TreeMap<String, String> asReferenceKeys() {
+    public TreeMap<String, String> asReferenceKeys() {
         TreeMap<String, String> all = new TreeMap<>();
         all.put("/c/crdt_version", "02");
         store.rows(Space.DAG).forEach((mh, block) -> {
@@ -177,7 +185,7 @@ final class TestReplica {
         return Multihash.ofBytes(block).bytes();
     }
 
-    static boolean startsWith(byte[] row, byte[] prefix) {
+    public static boolean startsWith(byte[] row, byte[] prefix) {
         return row.length >= prefix.length && Arrays.equals(row, 0, prefix.length, prefix, 0, prefix.length);
     }
 

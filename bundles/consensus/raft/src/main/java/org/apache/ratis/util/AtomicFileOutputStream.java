@@ -21,12 +21,12 @@ import java.nio.file.Files;
 import org.pinion.spi.datastore.DurableFiles;
 
 /**
- * Writes a file beside the one that it replaces when it is complete and on disk. In the place of the engine's own class of this
- * name, which replaces the good file also after a write that failed: on a full disk a peer so forgot whom it had voted for, and
- * could not start again.
+ * Writes a temporary file and renames it over the target once it is complete and durable. This replaces the Ratis class
+ * of the same name, which renames even after a failed write: on a full disk a peer then lost its vote and could not
+ * restart.
  */
 public final class AtomicFileOutputStream extends FilterOutputStream {
-    /** Ends the name of a file that is not complete. */
+    /** The suffix of an incomplete file. */
     public static final String TMP_EXTENSION = ".tmp";
 
     private final File outFile;
@@ -35,17 +35,17 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
     private boolean failed;
     private boolean closed;
 
-    /** Where the new content of {@code outFile} is until it is complete. */
+    /** Returns the file that holds the new content of {@code outFile} until it is complete. */
     public static File getTemporaryFile(File outFile) {
         return new File(outFile.getParentFile(), outFile.getName() + TMP_EXTENSION);
     }
 
-    /** Begins the new content of a file. */
+    /** Starts writing the new content of a file. */
     public AtomicFileOutputStream(File outFile) throws IOException {
         this(outFile, getTemporaryFile(outFile));
     }
 
-    /** As the other one, with the new content in {@code tmpFile} until it is complete. */
+    /** Starts writing the new content of a file, using {@code tmpFile} until it is complete. */
     public AtomicFileOutputStream(File outFile, File tmpFile) throws IOException {
         this(outFile, tmpFile, new FileOutputStream(tmpFile));
     }
@@ -72,12 +72,12 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         }
     }
 
-    /** Whether it was closed or given up. */
+    /** Returns true if the stream was closed or aborted. */
     public boolean isClosed() {
         return closed;
     }
 
-    /** Replaces the file, if all was written; else that stays as it is. */
+    /** Replaces the target if every write succeeded; otherwise the target is left unchanged. */
     @Override
     public void close() throws IOException {
         if (closed) {
@@ -95,18 +95,18 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         if (failed) {
             Files.deleteIfExists(tmpFile.toPath());
         } else {
-            // a vote counts only if the rename survives a power loss
+            // A vote is durable only if the rename survives a power loss.
             DurableFiles.rename(tmpFile.toPath(), outFile.toPath());
         }
     }
 
-    /** Leaves the file as it is. */
+    /** Leaves the target unchanged. */
     public void abort() {
         failed = true;
         try {
             close();
         } catch (IOException e) {
-            // the next one begins the temporary file anew
+            // The next write overwrites the temporary file.
         }
     }
 }

@@ -33,6 +33,14 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.pinion.consensus.raft.log.DataFolder;
+import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.membership.BootstrapJoin;
+import org.pinion.consensus.raft.membership.JoinDecision;
+import org.pinion.consensus.raft.storage.PinRemovals;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.support.RaftSettings;
+import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
@@ -65,8 +73,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pin set by Raft: what completes is on the disks of more than half of the members, and in this peer's pin set. It runs
- * while there are a datastore and a pin set; whoever has the cluster's secret is trusted.
+ * The pin set replicated with Raft. An operation completes when it is durable on a quorum of the members and applied to
+ * this peer's pin set. The engine runs while a datastore and a pin set are available. Every peer that has the cluster
+ * secret is trusted.
  */
 @Component(
         name = "org.pinion.consensus.raft",
@@ -83,15 +92,15 @@ import org.slf4j.LoggerFactory;
         properties = "OSGI-INF/defaults.properties")
 public final class RaftConsensus implements Consensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
 
     private final PeerId self;
     private final Host host;
     private final Executors executors;
-    private final Settings settings;
+    private final RaftSettings settings;
     private final Path folder;
-    private final Bootstrap bootstrap;
-    private final FailedStarts failures;
+    private final BootstrapJoin bootstrap;
+    private final StartFailures failures;
     private final Lane lane;
     private final Parts parts;
     private final Part<Datastore> datastore;
@@ -101,15 +110,15 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     private final Part<ClusterConfig> cluster;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean closed;
-    /** What {@link #node} works with; in the lane. */
-    private @Nullable Storage storage;
+    /** The storage that {@link #node} currently uses. Confined to the lane. */
+    private @Nullable PinStorage storage;
 
     private volatile @Nullable RaftNode node;
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
     private volatile List<PinsetListener> listeners = List.of();
 
-    /** Begins when there are a datastore, a pin set and the cluster section. */
+    /** Raft starts once a datastore, a pin set and the cluster section are available. */
     @Activate
     public RaftConsensus(
             BundleContext context,
@@ -118,18 +127,23 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
             @Reference Secrets secrets,
             @Reference PeerFolder peerFolder,
             Map<String, Object> properties) {
-        this(context, host, executors, secrets.peerId(), peerFolder.root(), Settings.of(properties));
+        this(context, host, executors, secrets.peerId(), peerFolder.root(), RaftSettings.of(properties));
     }
 
     RaftConsensus(
-            BundleContext context, Host host, Executors executors, PeerId self, Path peerFolder, Settings settings) {
+            BundleContext context,
+            Host host,
+            Executors executors,
+            PeerId self,
+            Path peerFolder,
+            RaftSettings settings) {
         this.self = self;
         this.host = host;
         this.executors = executors;
         this.settings = settings;
         folder = settings.dataFolder().isEmpty() ? peerFolder.resolve("raft") : Path.of(settings.dataFolder());
-        bootstrap = new Bootstrap(host, self);
-        failures = new FailedStarts(folder, executors.clock());
+        bootstrap = new BootstrapJoin(host, self);
+        failures = new StartFailures(folder, executors.clock());
         lane = executors.lane("consensus.raft.component", 1024);
         parts = new Parts(context);
         datastore = parts.of(Datastore.class);
@@ -139,7 +153,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         cluster = parts.of(ClusterConfig.class);
         parts.listen(this::partsChanged);
         partsChanged();
-        lane.schedule(LOOK, this::lookAfter);
+        lane.schedule(SUPERVISION_INTERVAL, this::supervise);
     }
 
     private void partsChanged() {
@@ -150,17 +164,17 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         }
     }
 
-    /** An engine that ended by itself, as its disk was full, is started again; one that was removed may end. */
-    private void lookAfter() {
+    /** Restarts an engine that stopped on its own, for example on a full disk, unless this peer was removed. */
+    private void supervise() {
         RaftNode running = node;
         if (running != null && !running.isAlive() && !running.members().isRemoved()) {
-            LOG.warn("raft ended by itself and is started again");
+            LOG.warn("raft stopped unexpectedly and is being restarted");
             closeNode();
         }
         if (!closed) {
             useStorage();
         }
-        lane.schedule(LOOK, this::lookAfter);
+        lane.schedule(SUPERVISION_INTERVAL, this::supervise);
     }
 
     private void useStorage() {
@@ -169,9 +183,9 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         PinStateWriter changes = writer.now();
         PinCodec form = codec.now();
         ClusterConfig config = cluster.now();
-        Storage now = store == null || state == null || changes == null || form == null || config == null
+        PinStorage now = store == null || state == null || changes == null || form == null || config == null
                 ? null
-                : new Storage(store, state, changes, form);
+                : new PinStorage(store, state, changes, form);
         if (Objects.equals(now, storage)) {
             return;
         }
@@ -181,22 +195,22 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         }
     }
 
-    private void start(Storage now, List<Multiaddr> addresses) {
+    private void start(PinStorage now, List<Multiaddr> addresses) {
         try {
             DataFolder data = new DataFolder(folder, settings.backupsRotate());
-            boolean arrives = !addresses.isEmpty() && !Bootstrap.isDone(now);
-            Arrival arrival = arrives ? bootstrap.arrival(addresses, data.members(now)) : Arrival.AS_MEMBER;
-            if (arrival == Arrival.UNKNOWN) {
-                return; // until the next look
+            boolean arrives = !addresses.isEmpty() && !BootstrapJoin.isDone(now);
+            JoinDecision arrival = arrives ? bootstrap.decide(addresses, data.members(now)) : JoinDecision.AS_MEMBER;
+            if (arrival == JoinDecision.UNKNOWN) {
+                return; // The supervision timer tries again.
             }
             RaftNode started = new RaftNode(
-                    new RaftNode.Means(self, new Transport(host, executors), executors, () -> listeners),
+                    new RaftNode.Context(self, new RaftTransport(host, executors), executors, () -> listeners),
                     settings,
                     now,
                     data,
-                    arrival == Arrival.ANEW);
+                    arrival == JoinDecision.AS_NEW_MEMBER);
             if (arrives) {
-                Bootstrap.done(now);
+                BootstrapJoin.done(now);
             }
             storage = now;
             node = started;
@@ -212,12 +226,12 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
 
     @Override
     public CompletionStage<Void> logPin(Pin pin) {
-        return write(running -> codec.call(form -> running.write(new Change(pin.cid(), form.encode(pin)))));
+        return write(running -> codec.call(form -> running.write(new PinCommand(pin.cid(), form.encode(pin)))));
     }
 
     @Override
     public CompletionStage<Void> logUnpin(Pin pin) {
-        return write(running -> running.write(new Change(pin.cid(), null)));
+        return write(running -> running.write(new PinCommand(pin.cid(), null)));
     }
 
     private CompletionStage<Void> write(Function<RaftNode, CompletionStage<Void>> task) {
@@ -232,13 +246,13 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
 
     private CompletionStage<Void> withNode(Function<RaftNode, CompletionStage<Void>> task) {
         RaftNode running = node;
-        return running == null || closed ? CompletableFuture.failedFuture(RaftNode.away()) : task.apply(running);
+        return running == null || closed ? CompletableFuture.failedFuture(RaftNode.notRunning()) : task.apply(running);
     }
 
     @Override
     public List<PeerId> peers() {
         RaftNode running = node;
-        return running == null ? List.of(self) : running.members().now();
+        return running == null ? List.of(self) : running.members().current();
     }
 
     @Override
@@ -266,7 +280,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     public CompletionStage<QuorumState> state() {
         RaftNode running = node;
         return running == null
-                ? CompletableFuture.failedFuture(RaftNode.away())
+                ? CompletableFuture.failedFuture(RaftNode.notRunning())
                 : running.members().state();
     }
 
@@ -293,12 +307,12 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     @Override
     public void distrust(PeerId distrusted) {}
 
-    /** Who hears of changes; the framework sets the field itself. */
+    /** Sets the listeners in tests; in a running peer the framework injects them. */
     void setListeners(List<PinsetListener> some) {
         listeners = List.copyOf(some);
     }
 
-    /** Hands leadership over, and ends. The data of a peer that was removed become a backup. */
+    /** Transfers leadership and stops. The data of a removed peer is moved to a backup. */
     @Deactivate
     public void close() {
         closed = true;
@@ -310,7 +324,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
 
     private void closeNode() {
         RaftNode running = node;
-        Storage used = storage;
+        PinStorage used = storage;
         node = null;
         storage = null;
         if (running == null) {
@@ -323,17 +337,17 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     }
 
     /** The content of a removed peer stays pinned on its IPFS node. */
-    private void forget(Storage used) {
+    private void forget(PinStorage used) {
         try {
             new DataFolder(folder, settings.backupsRotate()).clean(used);
-            Removals.keepingContent(used).removeAll((batch, changes) -> {
+            PinRemovals.keepingContent(used).removeAll((batch, changes) -> {
                 used.store().write(batch, Durability.LATER);
                 used.writer().written();
             });
             used.store().sync();
         } catch (IOException | RuntimeException e) {
             used.writer().discarded();
-            LOG.error("the data of this removed peer are not cleaned, remove {}: {}", folder, e.toString());
+            LOG.error("could not clean up the data of this removed peer; delete {}: {}", folder, e.toString());
         }
     }
 }

@@ -21,13 +21,28 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.raft.engine.LeaderForwarder;
+import org.pinion.consensus.raft.engine.RatisEngine;
+import org.pinion.consensus.raft.log.DataFolder;
+import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.membership.MemberManager;
+import org.pinion.consensus.raft.membership.RaftReadiness;
+import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
+import org.pinion.consensus.raft.statemachine.PinStateMachine;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.support.RaftSettings;
+import org.pinion.consensus.raft.transport.RaftTransport;
+import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.consensus.raft.writes.GroupCommit;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -39,75 +54,81 @@ import org.pinion.spi.observations.Figure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This peer in its cluster, from the start of the engine to its end: writes go to the leader, others' questions are answered. */
-final class RaftNode implements Writes.Peer, PinMachine.Observer {
+/**
+ * One run of the Raft engine: wires its parts together, routes writes to the leader and serves other peers' requests.
+ */
+final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final int MAX_TASKS = 8192;
-    /** How late other peers may hear of a change when no other one follows: a message for each costs as much as a change. */
-    private static final Duration NEWS = Duration.ofMillis(50);
+    /**
+     * The longest delay before idle followers learn of a commit. A message per commit would cost as much as the write.
+     */
+    private static final Duration COMMIT_NOTICE_DELAY = Duration.ofMillis(50);
 
-    private static final Duration MOST_TO_END = Duration.ofSeconds(8);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration RELEASE_PAUSE = Duration.ofMillis(2);
     private static final Duration RELEASE_RETRY = Duration.ofSeconds(5);
 
     private final PeerId self;
-    private final Transport transport;
+    private final RaftTransport transport;
     private final Lane lane;
     private final Answers answers;
     private final ChangeFeed feed;
-    private final HostRpc rpc;
-    private final PinMachine machine;
-    private final Engine engine;
-    private final Redirects redirects;
-    private final Writes writes;
-    private final Members members;
-    private final Readiness readiness;
+    private final Libp2pRaftRpc rpc;
+    private final PinStateMachine machine;
+    private final RatisEngine engine;
+    private final LeaderForwarder forwarder;
+    private final GroupCommit writes;
+    private final MemberManager members;
+    private final RaftReadiness readiness;
     private final Executors executors;
-    /** The engine calls this object before it is complete. */
+    /** Guards against callbacks that the engine makes before the constructor has finished. */
     private volatile boolean started;
-    /** Nothing gets into the log any more, also if there is room again; the rest of the engine does not notice. */
+    /** The log accepts no more entries, even if disk space is freed. The rest of the engine does not notice that. */
     private volatile boolean logFailed;
 
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final AtomicBoolean noticeScheduled = new AtomicBoolean();
 
     /**
-     * What a node works with.
+     * The collaborators of a node.
      *
      * @param self this peer
-     * @param transport to the others; the node closes it
-     * @param executors for its threads
-     * @param listeners who hears of changes, read each time
+     * @param transport connects to the other peers; the node closes it
+     * @param executors provides its threads
+     * @param listeners supplies the current listeners for changes of the pin set
      */
-    record Means(PeerId self, Transport transport, Executors executors, Supplier<List<PinsetListener>> listeners) {}
+    record Context(
+            PeerId self, RaftTransport transport, Executors executors, Supplier<List<PinsetListener>> listeners) {}
 
     /** Starts the engine. */
-    RaftNode(Means means, Settings settings, Storage storage, DataFolder folder, boolean join) throws IOException {
-        self = means.self();
-        transport = means.transport();
-        executors = means.executors();
-        feed = new ChangeFeed(means.listeners());
-        lane = means.executors().lane("consensus.raft", MAX_TASKS);
-        answers = Answers.atOnce(means.executors(), "consensus.raft.answers");
+    RaftNode(Context context, RaftSettings settings, PinStorage storage, DataFolder folder, boolean join)
+            throws IOException {
+        self = context.self();
+        transport = context.transport();
+        executors = context.executors();
+        feed = new ChangeFeed(context.listeners());
+        lane = context.executors().lane("consensus.raft", MAX_TASKS);
+        answers = Answers.atOnce(context.executors(), "consensus.raft.answers");
         try {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
             DataFolder.Start start = join ? folder.join(storage) : folder.open(storage, List.copyOf(founders), this);
-            rpc = new HostRpc(transport, settings.networkTimeout());
-            machine = new PinMachine(storage, !start.founders().isEmpty(), this);
-            engine = Engine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
+            rpc = new Libp2pRaftRpc(transport, settings.networkTimeout());
+            machine = new PinStateMachine(storage, !start.founders().isEmpty(), this);
+            engine = RatisEngine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
             lane.close();
             answers.close();
             transport.close();
             throw e;
         }
-        redirects = new Redirects(transport, engine);
-        writes = new Writes(lane, this, settings, answers, means.executors()::nanoTime);
-        members = new Members(self, engine, transport, redirects, settings, means.executors());
-        readiness = new Readiness(engine, members, lane, settings);
-        transport.serve(this::answer);
-        readiness.look();
+        forwarder = new LeaderForwarder(transport, engine);
+        writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
+        members = new MemberManager(self, engine, transport, forwarder, settings, context.executors());
+        readiness = new RaftReadiness(engine, members, lane, settings);
+        transport.serve(this::handle);
+        readiness.check();
         started = true;
         readiness.ready().thenRun(() -> lane.executeAlways(this::releaseUnpins));
     }
@@ -123,34 +144,36 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
         }
     }
 
-    private CompletionStage<byte[]> answer(PeerId asking, Question question, byte[] content) throws IOException {
-        return switch (question) {
+    private CompletionStage<byte[]> handle(PeerId sender, RequestType type, byte[] content) throws IOException {
+        return switch (type) {
             case WRITE -> {
                 ByteBuffer request = ByteBuffer.wrap(content);
                 UUID client = new UUID(request.getLong(), request.getLong());
                 long number = request.getLong();
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
-                Change.decode(ByteBuffer.wrap(entry)); // what cannot be read must not get into the log
-                yield engine.agree(client, number, entry).thenApply(index -> {
-                    rpc.tellCommit(asking); // which waits until it is in its pin set
-                    tellOthersSoon();
+                PinCommand.decode(ByteBuffer.wrap(entry)); // A malformed entry must never enter the log.
+                yield engine.commit(client, number, entry).thenApply(index -> {
+                    rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
+                    scheduleCommitNotice();
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
             }
-            case ADD_PEER -> members.addHere(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
-            case REMOVE_PEER -> members.removeHere(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
-            default -> engine.answer(asking, question, content);
+            default -> engine.handle(sender, type, content);
         };
     }
 
-    /** The next entries bring the news, if there are any: a message of its own would only delay them. */
-    private void tellOthersSoon() {
-        if (telling.compareAndSet(false, true)) {
-            lane.schedule(NEWS, () -> {
-                telling.set(false);
-                rpc.tellCommit(null);
+    /**
+     * Delays the notification, because the next entries carry the commit index anyway and a heartbeat would delay them.
+     */
+    private void scheduleCommitNotice() {
+        if (noticeScheduled.compareAndSet(false, true)) {
+            lane.schedule(COMMIT_NOTICE_DELAY, () -> {
+                noticeScheduled.set(false);
+                rpc.notifyCommit(null);
             });
         }
     }
@@ -163,26 +186,26 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     @Override
     public void leaderChanged() {
         if (started) {
-            lane.executeAlways(redirects::look); // the engine holds its locks
+            lane.executeAlways(forwarder::failStale); // The engine holds its locks during this callback.
         }
     }
 
-    /** A leader answers when its own pin set has a change, so that all would wait for this peer's disk. */
+    /** Transfers leadership. A leader responds only after applying an entry, so its disk would block all writes. */
     @Override
-    public void stuck() {
+    public void applyBlocked() {
         if (started) {
-            members.leadNoMoreSoon();
+            members.stepDownAsync();
         }
     }
 
     @Override
     public void stopped(String reason) {
-        LOG.error("raft stops: {}", reason);
+        LOG.error("raft is stopping: {}", reason);
         logFailed = true;
     }
 
-    /** Adds or changes a pin, or removes one. */
-    CompletionStage<Void> write(Change change) {
+    /** Submits a pin or an unpin. */
+    CompletionStage<Void> write(PinCommand change) {
         return writes.submit(change);
     }
 
@@ -192,14 +215,14 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
     }
 
     @Override
-    public CompletionStage<Long> agree(PeerId leader, UUID client, long number, byte[] entry, Duration atMost) {
+    public CompletionStage<Long> commit(PeerId leader, UUID client, long number, byte[] entry, Duration timeout) {
         return leader.equals(self)
-                ? engine.agree(client, number, entry).thenApply(index -> {
-                    tellOthersSoon();
+                ? engine.commit(client, number, entry).thenApply(index -> {
+                    scheduleCommitNotice();
                     return index;
                 })
-                : redirects
-                        .ask(leader, Question.WRITE, Writes.request(client, number, entry), atMost)
+                : forwarder
+                        .forward(leader, RequestType.WRITE, GroupCommit.request(client, number, entry), timeout)
                         .thenApply(index -> ByteBuffer.wrap(index).getLong());
     }
 
@@ -208,84 +231,89 @@ final class RaftNode implements Writes.Peer, PinMachine.Observer {
         return engine.applied(index);
     }
 
-    /** Who comes and goes. */
-    Members members() {
+    /** Returns the membership manager. */
+    MemberManager members() {
         return members;
     }
 
-    /** Completes when this peer is a member and up to date. */
+    /** Completes when this peer is a member and has caught up. */
     CompletionStage<Void> ready() {
         return readiness.ready();
     }
 
-    /** Whether the engine still works. */
+    /** Returns true while the engine works. */
     boolean isAlive() {
         return engine.isAlive() && !logFailed;
     }
 
-    /** Numbers for whoever watches many peers. */
+    /** Returns the Raft metrics. */
     List<Figure> figures() {
         return engine.figures();
     }
 
-    /** Takes no more writes, hands leadership over, and ends; what waits for a leader fails. Blocks for some seconds at most. */
+    /**
+     * Rejects new writes, transfers leadership and stops. Writes that wait for a leader fail. Blocks for a few seconds.
+     */
     void close() {
-        writes.refuse();
-        settle();
-        members.leadNoMore();
+        writes.stopAccepting();
+        drainWrites();
+        members.stepDown();
         readiness.close();
         lane.close(Duration.ofSeconds(2));
         writes.failAll();
         members.close();
-        transport.serveNoMore(); // first: an engine that ends complains about each question
-        endEngine();
+        transport.stopServing(); // Before closing the engine, which would log every request during shutdown.
+        stopEngine();
         transport.close();
         answers.close();
     }
 
-    /** It waits for threads of its own without a bound. */
-    private void endEngine() {
+    /** Closes the engine with a timeout, because Ratis waits for its threads without one. */
+    private void stopEngine() {
         try (Workers ending = executors.workers("consensus.raft.end", 1, 1)) {
-            ending.call("the engine of raft cannot be ended", () -> {
+            ending.call("the raft engine cannot be stopped", () -> {
                         engine.close();
                         return null;
                     })
-                    .get(MOST_TO_END.toSeconds(), TimeUnit.SECONDS);
+                    .get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.TimeoutException e) {
-            LOG.warn("the engine did not end within {} s, this peer goes on without it", MOST_TO_END.toSeconds());
-        } catch (java.util.concurrent.ExecutionException e) {
-            LOG.warn("the engine did not end well: {}", ClusterException.of(e).getMessage());
+        } catch (TimeoutException e) {
+            LOG.warn("the raft engine did not stop within {} s; continuing without it", STOP_TIMEOUT.toSeconds());
+        } catch (ExecutionException e) {
+            LOG.warn(
+                    "the raft engine did not stop cleanly: {}",
+                    ClusterException.of(e).getMessage());
         }
     }
 
-    /** Gives the writes that are under way the time of a few syncs. */
-    private void settle() {
+    /** Gives the writes in flight a short time to complete. */
+    private void drainWrites() {
         CompletableFuture<Void> idle = new CompletableFuture<>();
-        lookIdle(idle);
+        completeWhenIdle(idle);
         try {
             idle.get(2, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+        } catch (ExecutionException | TimeoutException e) {
             LOG.debug("some writes are still under way");
         }
     }
 
-    private void lookIdle(CompletableFuture<Void> idle) {
+    private void completeWhenIdle(CompletableFuture<Void> idle) {
         lane.executeAlways(() -> {
             if (writes.isIdle()) {
                 idle.complete(null);
             } else if (!idle.isDone()) {
-                lane.schedule(Duration.ofMillis(5), () -> lookIdle(idle));
+                lane.schedule(Duration.ofMillis(5), () -> completeWhenIdle(idle));
             }
         });
     }
 
-    /** What a caller hears while there is no node. */
-    static ClusterException away() {
+    /** Returns the failure that callers get while Raft is not running. */
+    static ClusterException notRunning() {
         return new ClusterException(
-                ErrorCode.UNAVAILABLE, "raft is not running: this peer starts or stops, or the datastore is away");
+                ErrorCode.UNAVAILABLE,
+                "raft is not running: this peer is starting or stopping, or the datastore is unavailable");
     }
 }

@@ -11,7 +11,10 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The pin set by Raft: a quorum agrees on every change. The engine, Apache Ratis, is inside this bundle. */
+/**
+ * The pin set replicated with Raft: a quorum commits every change. The engine, Apache Ratis, is embedded in this
+ * bundle. This package holds the component, which starts and supervises the engine and wires the sub-packages together.
+ */
 @NullMarked
 package org.pinion.consensus.raft;
 

@@ -208,7 +208,7 @@ class RaftClusterTest {
 
         assertThatThrownBy(
                         () -> TestCluster.join(alone.consensus().addPeer(nobody).toCompletableFuture()))
-                .hasMessageContainingAll("only a peer that runs under raft", "no answer from " + nobody);
+                .hasMessageContainingAll("only a reachable peer that runs raft", "no response from " + nobody);
         assertThat(alone.consensus().peers()).containsExactly(alone.id());
     }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.consensus.raft.log.SegmentScanner;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.state.UnpinHolds;
@@ -144,12 +145,12 @@ class RaftFolderTest {
         Path file = inProgress("a");
         byte[] log = Files.readAllBytes(file);
         peer.close();
-        int end = TornTail.scan(log).end();
+        int end = SegmentScanner.scan(log).end();
         byte[] begun = {(byte) 0x90, 1, 'b', 'e', 'g', 'u', 'n'};
         byte[] torn = Arrays.copyOf(log, Math.max(log.length, end + 1000));
         System.arraycopy(begun, 0, torn, end, begun.length);
-        assertThat(TornTail.scan(log).tail()).isEqualTo(TornTail.Tail.CLEAN);
-        assertThat(TornTail.scan(torn).tail()).isEqualTo(TornTail.Tail.TORN);
+        assertThat(SegmentScanner.scan(log).tail()).isEqualTo(SegmentScanner.Tail.CLEAN);
+        assertThat(SegmentScanner.scan(torn).tail()).isEqualTo(SegmentScanner.Tail.TORN);
         Files.write(inProgress("a"), torn);
 
         TestPeer again = cluster.start("a");

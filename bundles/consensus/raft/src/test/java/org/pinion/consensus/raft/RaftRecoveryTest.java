@@ -37,6 +37,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.consensus.common.RaftBackups;
+import org.pinion.consensus.raft.log.SegmentScanner;
+import org.pinion.consensus.raft.log.SegmentScannerTest;
+import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -96,11 +99,11 @@ class RaftRecoveryTest {
         stoppedPeerWithPins();
         Path file = file("log_inprogress");
         byte[] log = Files.readAllBytes(file);
-        int end = TornTail.scan(log).end();
+        int end = SegmentScanner.scan(log).end();
         byte[] torn = ByteBuffer.allocate(end + 30_000)
                 .put(log, 0, end)
-                .put(TornTailTest.entry(20_000))
-                .put(TornTailTest.entry(100))
+                .put(SegmentScannerTest.entry(20_000))
+                .put(SegmentScannerTest.entry(100))
                 .array();
         int page = (end / 4096 + 2) * 4096;
         Arrays.fill(torn, page, page + 4096, (byte) 0);
@@ -123,7 +126,7 @@ class RaftRecoveryTest {
         assertRefused(
                 "log_inprogress",
                 "checksum",
-                log -> Arrays.copyOf(log, TornTail.scan(log).end() - 10));
+                log -> Arrays.copyOf(log, SegmentScanner.scan(log).end() - 10));
         assertRefused("log_inprogress", "is missing", log -> new byte[0]);
         assertRefused("log_inprogress", "lacks the acknowledged entries", log -> null);
         assertRefused("raft-meta.conf", "list of members", members -> new byte[0]);
@@ -159,7 +162,7 @@ class RaftRecoveryTest {
         Map<Path, String> before = files("a/raft");
         try (var store = new RocksFactory().open(folder.resolve("a"), Map.of())) {
             WriteBatch batch = new WriteBatch();
-            Storage.forget(batch);
+            PinStorage.forget(batch);
             store.write(batch, Durability.SYNC);
         }
 

@@ -22,6 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pinion.config.TestSection;
+import org.pinion.consensus.raft.membership.BootstrapJoin;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -84,7 +87,7 @@ final class TestPeer implements AutoCloseable {
         others.forEach(this::meet);
         store = new RocksFactory().open(folder, Map.of());
         WriteBatch asAnotherProcess = new WriteBatch();
-        Storage.row(asAnotherProcess, Bootstrap.JOINED_ROW, new byte[0]);
+        PinStorage.row(asAnotherProcess, BootstrapJoin.JOINED_ROW, new byte[0]);
         store.write(asAnotherProcess, Datastore.Durability.LATER);
         consensus = new RaftConsensus(
                 services.context(),
@@ -92,7 +95,7 @@ final class TestPeer implements AutoCloseable {
                 executors,
                 PeerId.of(key),
                 folder,
-                Settings.of(TestSection.of("consensus.raft", all)));
+                RaftSettings.of(TestSection.of("consensus.raft", all)));
         consensus.setListeners(listeners);
         services.put(Datastore.class, new ForwardingDatastore(store) {
             @Override

@@ -15,9 +15,9 @@ package org.apache.ratis.server.leader;
 
 import org.apache.ratis.server.RaftServer;
 
-/** Opens the library's appender, which only its own package may extend, to a subclass of ours. */
+/** Makes Ratis's package-private default log appender extensible from outside its package. */
 public abstract class OpenLogAppender extends LogAppenderDefault {
-    /** For one follower of one leader. */
+    /** Creates the appender for one follower. */
     protected OpenLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
     }

@@ -1,0 +1,401 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.replica;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.dag.Delta;
+import org.pinion.consensus.crdt.dag.DeltaBuilder;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.replica.PinUpdates.Mode;
+import org.pinion.consensus.crdt.store.CrdtRows;
+import org.pinion.consensus.crdt.store.DagHeads;
+import org.pinion.consensus.crdt.store.MissingNodes;
+import org.pinion.consensus.crdt.store.OperationLog;
+import org.pinion.consensus.crdt.store.PrunedNodes;
+import org.pinion.consensus.crdt.store.SnapshotRows;
+import org.pinion.consensus.crdt.store.StoredSet;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.PinStateWriter;
+
+/**
+ * This peer's copy of the DAG and the set, independent of network and threads. Everything that one node changes is
+ * written in one atomic batch: its block, the heads, elements, tombstones and values, and the pins with their indexes.
+ * Not thread-safe; methods block on the disk.
+ */
+public final class Replica {
+
+    /** The size of the cache of wanted nodes, which saves datastore lookups. */
+    private static final int MAX_JUST_WANTED = 1024;
+
+    private final Datastore store;
+    private final PinState pins;
+    private final PinStateWriter writer;
+    private final PinCodec codec;
+    private final PrunedNodes pruned;
+    private final StoredSet set;
+    private final DagHeads heads;
+    private final OperationLog operations;
+    private final PinUpdates updates;
+    private final CatchUpUnpins unpins;
+    /** The purpose of the change in progress. */
+    private Purpose purpose = Purpose.RECORDS;
+
+    private @Nullable SnapshotMerge snapshotMerge;
+    /** A cache of the most recently wanted nodes, which are about to be merged. */
+    private final Set<Multihash> justWanted = new HashSet<>();
+
+    /**
+     * The result of a local write.
+     *
+     * @param nodes the new nodes, oldest first; may be empty
+     * @param changes the changes to the pin set, in order
+     */
+    public record Written(List<Cid> nodes, List<PinChange> changes) {}
+
+    /**
+     * The result of merging a fetched node.
+     *
+     * @param wanted the linked nodes that are missing and were not wanted before
+     * @param changes the changes to the pin set, in order
+     */
+    public record Merged(List<Cid> wanted, List<PinChange> changes) {}
+
+    /**
+     * Opens the stored replica. Pins that were imported without a DAG are marked for adoption.
+     *
+     * @throws ClusterException {@code STORAGE} if the data has a later version or a repair was interrupted
+     */
+    public Replica(ReplicaStorage storage) {
+        store = storage.store();
+        pins = storage.pins();
+        writer = storage.writer();
+        codec = storage.codec();
+        byte[] version = store.get(Space.META, CrdtRows.VERSION);
+        if (Arrays.equals(version, CrdtRows.REPAIRING_VERSION)) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE, "a repair of the CRDT's data was interrupted: run \"state verify\" again");
+        }
+        if (version != null
+                && !Arrays.equals(version, CrdtRows.BASE_VERSION)
+                && !Arrays.equals(version, CrdtRows.COMPACTED_VERSION)) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE, "the CRDT's data have version " + version[0] + ", this program knows 1 and 2");
+        }
+        if (version == null) {
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS).put(Space.META, CrdtRows.VERSION, CrdtRows.BASE_VERSION);
+            if (pins.size() > 0) {
+                batch.put(Space.META, CrdtRows.ADOPTED, CrdtRows.NOTHING);
+            }
+            store.write(batch, Durability.SYNC);
+        }
+        pruned = new PrunedNodes(store, CrdtRows.PRUNED);
+        set = new StoredSet(store, pruned);
+        heads = DagHeads.load(store);
+        operations = OperationLog.load(store);
+        updates = new PinUpdates(storage, set, operations);
+        unpins = new CatchUpUnpins(storage);
+    }
+
+    public CatchUpUnpins unpins() {
+        return unpins;
+    }
+
+    public DagHeads heads() {
+        return heads;
+    }
+
+    public OperationLog operations() {
+        return operations;
+    }
+
+    /** Returns true if a node was merged, whether it is stored or pruned. */
+    public boolean has(Multihash block) {
+        return store.contains(Space.DAG, block.bytes()) || pruned.contains(block);
+    }
+
+    /** Returns true if a node is linked to but has not been merged. */
+    public boolean isWanted(Multihash block) {
+        return justWanted.contains(block) || store.contains(Space.META, CrdtRows.wanted(block));
+    }
+
+    /**
+     * Returns up to {@code limit} wanted nodes that are not in {@code except}.
+     *
+     * @param after the node to resume after, or null to start at the beginning
+     */
+    public List<Cid> wanted(int limit, @Nullable Multihash after, Set<Multihash> except) {
+        return MissingNodes.wanted(store, limit, after, except);
+    }
+
+    /** Returns the links of a node that are neither merged nor already wanted. */
+    public List<Cid> missing(DagNode node) {
+        Set<Cid> missing = new LinkedHashSet<>();
+        for (Cid parent : node.parents()) {
+            Multihash below = parent.multihash();
+            if (!heads.contains(below) && !has(below) && !isWanted(below)) {
+                missing.add(parent);
+            }
+        }
+        return List.copyOf(missing);
+    }
+
+    /** Writes operations on distinct keys as new nodes, which are durable when this returns. */
+    public Written commit(List<PinOperation> group) {
+        return withRollback(Mode.ALL, purpose(group), () -> commitGroup(group));
+    }
+
+    private Written commitGroup(List<PinOperation> group) {
+        DeltaBuilder draft = new DeltaBuilder();
+        for (PinOperation operation : group) {
+            byte[] value = operation.value();
+            if (value != null) {
+                draft.put(Delta.Element.put(operation.key(), value));
+            } else {
+                draft.remove(operation.key(), set.tombstones(operation.key()));
+            }
+        }
+        return write(draft, new WriteBatch());
+    }
+
+    /** Appends operations to the log. When this returns they are durable and in the pin set, but not in a node yet. */
+    public List<PinChange> append(List<PinOperation> group) {
+        return withRollback(Mode.ALL, purpose(group), () -> appendGroup(group));
+    }
+
+    private static Purpose purpose(List<PinOperation> group) {
+        return group.stream().anyMatch(operation -> operation.value() == null) ? Purpose.MAKING_ROOM : Purpose.RECORDS;
+    }
+
+    private List<PinChange> appendGroup(List<PinOperation> group) {
+        WriteBatch batch = new WriteBatch();
+        List<PinChange> changes = new ArrayList<>();
+        for (PinOperation operation : group) {
+            byte[] value = operation.value();
+            if (value != null) {
+                operations.put(batch, operation.key(), value);
+                updates.pin(batch, operation.key(), value, changes);
+            } else {
+                operations.remove(batch, operation.key(), set.tombstones(operation.key()));
+                updates.unpin(batch, operation.key(), changes);
+            }
+        }
+        write(batch, Durability.SYNC);
+        return changes;
+    }
+
+    /** Turns the whole operation log into nodes. */
+    public Written flushLog() {
+        // This needs no additional space, because the log's rows are deleted.
+        return withRollback(Mode.DIFFERENT, Purpose.MAKING_ROOM, () -> {
+            WriteBatch batch = new WriteBatch();
+            operations.clear(batch);
+            Written written = write(operations.draft(), batch);
+            operations.forget();
+            return written;
+        });
+    }
+
+    /** Runs a change. If it fails, the in-memory state that it staged is rolled back. */
+    <T> T withRollback(Mode mode, Purpose reason, Supplier<T> change) {
+        purpose = reason;
+        updates.mode(mode);
+        try {
+            return change.get();
+        } catch (RuntimeException e) {
+            justWanted.clear();
+            heads.discarded();
+            writer.discarded();
+            try {
+                operations.reload();
+            } catch (RuntimeException again) {
+                e.addSuppressed(again);
+            }
+            throw e;
+        }
+    }
+
+    /** Writes a draft with one batch per node. The last node is staged in {@code last}. */
+    Written write(DeltaBuilder draft, WriteBatch last) {
+        List<Cid> nodes = new ArrayList<>();
+        List<PinChange> changes = new ArrayList<>();
+        Iterator<Delta> deltas = draft.deltas(heads.maxHeight() + 1).iterator();
+        while (deltas.hasNext()) {
+            Delta delta = deltas.next();
+            WriteBatch batch = deltas.hasNext() ? new WriteBatch() : last;
+            DagNode node = DagNode.create(heads.cids(), delta);
+            heads.replaceAll(batch, node.hash(), delta.priority());
+            updates.apply(batch, node, set.stage(batch, node), changes);
+            nodes.add(node.cid());
+            if (deltas.hasNext()) {
+                write(batch, Durability.LATER);
+            }
+        }
+        draft.removedWithoutElements().forEach(key -> updates.unpin(last, key, changes));
+        if (!last.isEmpty()) {
+            write(last, Durability.SYNC);
+        }
+        return new Written(nodes, changes);
+    }
+
+    void write(WriteBatch batch, Durability durability) {
+        store.write(batch.purpose(purpose), durability);
+        heads.written();
+        writer.written();
+    }
+
+    /**
+     * Merges a fetched node, which becomes durable with the next fsync.
+     *
+     * @param announced true if a peer announced it as a head, false if it was wanted
+     */
+    public Merged merge(DagNode node, boolean announced) {
+        SnapshotMerge running = snapshotMerge;
+        boolean isTaken = running != null && running.covers(node.hash());
+        return isTaken || !justWanted.contains(node.hash()) && has(node.hash())
+                ? new Merged(List.of(), List.of())
+                : withRollback(unpins.mergeMode(), purpose(node), () -> mergeNew(node, announced));
+    }
+
+    private static Purpose purpose(DagNode node) {
+        return node.delta().tombstones().isEmpty() ? Purpose.RECORDS : Purpose.MAKING_ROOM;
+    }
+
+    private Merged mergeNew(DagNode node, boolean announced) {
+        Multihash block = node.hash();
+        WriteBatch batch = new WriteBatch();
+        List<PinChange> changes = new ArrayList<>();
+        updates.apply(batch, node, set.stage(batch, node), changes);
+        if (announced && !isWanted(block)) {
+            // It becomes a head before its ancestors arrive, so that local writes in the meantime build on it.
+            heads.add(batch, block, node.delta().priority());
+            removeCoveredHeads(batch);
+        } else {
+            batch.delete(Space.META, CrdtRows.wanted(block));
+            heads.remove(batch, block);
+        }
+        List<Cid> wanted = missing(node);
+        wanted.forEach(below -> batch.put(Space.META, CrdtRows.wanted(below.multihash()), CrdtRows.NOTHING));
+        node.parents().forEach(parent -> heads.remove(batch, parent.multihash()));
+        write(batch, Durability.LATER);
+        justWanted.remove(block);
+        for (int i = 0; i < wanted.size() && justWanted.size() < MAX_JUST_WANTED; i++) {
+            justWanted.add(wanted.get(i).multihash());
+        }
+        return new Merged(wanted, changes);
+    }
+
+    public Datastore store() {
+        return store;
+    }
+
+    public StoredSet set() {
+        return set;
+    }
+
+    public PrunedNodes pruned() {
+        return pruned;
+    }
+
+    /** Writes tombstones for superseded elements. No pin changes. */
+    public Written tombstoneSuperseded(List<Delta.Element> tombstones) {
+        return withRollback(Mode.NONE, Purpose.MAKING_ROOM, () -> {
+            DeltaBuilder draft = new DeltaBuilder();
+            tombstones.forEach(one -> draft.remove(SetKey.of(one.key()), List.of(one)));
+            return write(draft, new WriteBatch());
+        });
+    }
+
+    /** Starts merging another peer's snapshot. */
+    public SnapshotMerge snapshotMerge() {
+        SnapshotMerge started = new SnapshotMerge(this, updates);
+        snapshotMerge = started;
+        return started;
+    }
+
+    /** Ends the merge of a snapshot, whether it was complete or not. */
+    public void endSnapshotMerge() {
+        snapshotMerge = null;
+    }
+
+    /** Opens a snapshot for a peer that wants nodes which were pruned here. */
+    public SnapshotRows snapshot() {
+        return new SnapshotRows(store);
+    }
+
+    /**
+     * Removes heads that another peer has pruned, since they are ancestors of its heads. Called after adding a new
+     * head.
+     */
+    private void removeCoveredHeads(WriteBatch batch) {
+        if (pruned.any()) {
+            heads.cids().stream()
+                    .map(Cid::multihash)
+                    .filter(pruned::contains)
+                    .forEach(head -> heads.remove(batch, head));
+        }
+    }
+
+    /** Returns true if every linked node has been merged. */
+    public boolean isComplete() {
+        return snapshotMerge == null && wanted(1, null, Set.of()).isEmpty();
+    }
+
+    /** Makes all earlier writes durable. */
+    public void sync() {
+        store.sync();
+    }
+
+    /** Returns true if the DAG is marked as possibly incomplete. */
+    public boolean isDirty() {
+        return store.contains(Space.META, CrdtRows.DIRTY);
+    }
+
+    /** Scans one page of nodes for missing links. Call it until {@link #isDirty} is false. */
+    public void scanForMissing() {
+        MissingNodes.scanPage(store, pruned);
+    }
+
+    /** Returns true if there are imported pins to {@link #adopt}. */
+    public boolean hasPinsToAdopt() {
+        return store.contains(Space.META, CrdtRows.ADOPTED);
+    }
+
+    /** Writes one node of imported pins that have no elements yet. Call it until {@link #hasPinsToAdopt} is false. */
+    public Written adopt() {
+        byte[] marker = store.get(Space.META, CrdtRows.ADOPTED);
+        return marker == null
+                ? new Written(List.of(), List.of())
+                : withRollback(Mode.NONE, Purpose.RECORDS, () -> new PinAdoption(this, pins, codec).adoptAfter(marker));
+    }
+}

@@ -1,0 +1,130 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.store;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.Varint;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * The heads of the DAG, the nodes that no other links to, with their heights. Changes are staged in a batch and take
+ * effect when it is written. Not thread-safe, except where noted.
+ */
+public final class DagHeads {
+    private final TreeMap<Multihash, Long> written = new TreeMap<>();
+    /** The changes in the current batch; an empty value removes a head. */
+    private final Map<Multihash, Optional<Long>> staged = new HashMap<>();
+
+    private volatile int count;
+    private volatile long highest;
+
+    private DagHeads() {}
+
+    public static DagHeads load(Datastore store) {
+        DagHeads heads = new DagHeads();
+        try (Cursor<Row> rows = CrdtRows.scan(store, Space.META, CrdtRows.HEADS)) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                heads.written.put(
+                        Multihash.ofBytes(CrdtRows.suffix(row.key(), CrdtRows.HEADS)),
+                        Varint.read(ByteBuffer.wrap(row.value())));
+            }
+        }
+        heads.count();
+        return heads;
+    }
+
+    private void count() {
+        count = written.size();
+        highest = maxHeight();
+    }
+
+    /** Returns the number of heads. Thread-safe. */
+    public int size() {
+        return count;
+    }
+
+    /** Returns {@link #maxHeight} as of the last written batch. Thread-safe. */
+    public long highest() {
+        return highest;
+    }
+
+    /** Returns the CIDs of the heads, sorted by their bytes. */
+    public List<Cid> cids() {
+        List<Cid> cids = new ArrayList<>(written.size());
+        written.keySet().forEach(head -> cids.add(DagNode.cidOf(head)));
+        return cids;
+    }
+
+    public boolean contains(Multihash block) {
+        return written.containsKey(block);
+    }
+
+    public boolean isEmpty() {
+        return written.isEmpty();
+    }
+
+    /** Returns the greatest height, unsigned, or 0 if there are no heads. */
+    public long maxHeight() {
+        long max = 0;
+        for (long height : written.values()) {
+            max = Long.compareUnsigned(height, max) > 0 ? height : max;
+        }
+        return max;
+    }
+
+    public void add(WriteBatch batch, Multihash block, long height) {
+        staged.put(block, Optional.of(height));
+        batch.put(Space.META, CrdtRows.head(block), Varint.encode(height));
+    }
+
+    public void remove(WriteBatch batch, Multihash block) {
+        Optional<Long> change = staged.get(block);
+        if (change == null ? written.containsKey(block) : change.isPresent()) {
+            staged.put(block, Optional.empty());
+            batch.delete(Space.META, CrdtRows.head(block));
+        }
+    }
+
+    /** Stages the replacement of all heads with one. */
+    public void replaceAll(WriteBatch batch, Multihash block, long height) {
+        for (Map.Entry<Multihash, Long> head : written.entrySet()) {
+            remove(batch, head.getKey());
+        }
+        add(batch, block, height);
+    }
+
+    public void written() {
+        staged.forEach((block, height) ->
+                height.ifPresentOrElse(some -> written.put(block, some), () -> written.remove(block)));
+        staged.clear();
+        count();
+    }
+
+    public void discarded() {
+        staged.clear();
+    }
+}

@@ -1,0 +1,174 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.store;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.crdt.dag.Delta;
+import org.pinion.consensus.crdt.dag.Delta.Element;
+import org.pinion.consensus.crdt.dag.DeltaBuilder;
+import org.pinion.consensus.crdt.dag.DeltaCodec;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * The operations that are acknowledged but not in a node yet, the latest one per key. With batching, many of them form
+ * one node. Each is stored as a row, so it survives a restart. Not thread-safe.
+ */
+public final class OperationLog {
+    private final Map<SetKey, Entry> entries = new LinkedHashMap<>();
+    private long nextSequence;
+    private long bytes;
+
+    private final Datastore store;
+
+    private OperationLog(Datastore store) {
+        this.store = store;
+    }
+
+    /**
+     * The latest operation on a key.
+     *
+     * @param sequence the number of its row
+     * @param delta its element, and tombstones for the elements that it observed
+     */
+    public record Entry(long sequence, Delta delta) {
+        /** Returns the key's new value, or null for a removal. */
+        public byte @Nullable [] value() {
+            return delta.elements().isEmpty() ? null : delta.elements().get(0).value();
+        }
+
+        /** Returns the nodes whose elements for the key are tombstoned. */
+        public Set<Multihash> removed() {
+            Set<Multihash> removed = new LinkedHashSet<>();
+            for (Element tombstone : delta.tombstones()) {
+                removed.add(Objects.requireNonNull(tombstone.block()));
+            }
+            return removed;
+        }
+
+        private long bytes() {
+            long sum = 0;
+            for (Element element : delta.elements()) {
+                sum += DeltaCodec.sizeIn(element);
+            }
+            for (Element element : delta.tombstones()) {
+                sum += DeltaCodec.sizeIn(element);
+            }
+            return sum;
+        }
+    }
+
+    public static OperationLog load(Datastore store) {
+        OperationLog log = new OperationLog(store);
+        log.reload();
+        return log;
+    }
+
+    /** Reloads the log from the datastore, discarding changes that were staged but not written. */
+    public void reload() {
+        forget();
+        try (Cursor<Row> rows = CrdtRows.scan(store, Space.META, CrdtRows.OPERATIONS)) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                long sequence = ByteBuffer.wrap(CrdtRows.suffix(row.key(), CrdtRows.OPERATIONS))
+                        .getLong();
+                Delta delta = DeltaCodec.decode(row.value());
+                Element any = delta.elements().isEmpty()
+                        ? delta.tombstones().get(0)
+                        : delta.elements().get(0);
+                add(SetKey.of(any.key()), new Entry(sequence, delta));
+                nextSequence = sequence + 1;
+            }
+        }
+    }
+
+    public @Nullable Entry get(SetKey key) {
+        return entries.get(key);
+    }
+
+    public int size() {
+        return entries.size();
+    }
+
+    /** Returns the encoded size of all entries. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Stages a put, which replaces the key's previous entry but keeps its tombstones. */
+    public void put(WriteBatch batch, SetKey key, byte[] value) {
+        Entry old = entries.get(key);
+        List<Element> tombstones = old == null ? List.of() : old.delta.tombstones();
+        replace(batch, key, new Delta(List.of(Element.put(key, value)), tombstones, 0));
+    }
+
+    /** Stages the removal of the elements in {@code tombstones} and of any logged put for the key. */
+    public void remove(WriteBatch batch, SetKey key, List<Element> tombstones) {
+        Entry old = entries.get(key);
+        Set<Element> all = new LinkedHashSet<>(old == null ? List.of() : old.delta.tombstones());
+        all.addAll(tombstones);
+        replace(batch, key, new Delta(List.of(), List.copyOf(all), 0));
+    }
+
+    private void replace(WriteBatch batch, SetKey key, Delta delta) {
+        Entry old = entries.remove(key);
+        if (old != null) {
+            bytes -= old.bytes();
+            batch.delete(Space.META, CrdtRows.operation(old.sequence));
+        }
+        if (!delta.isEmpty()) {
+            Entry entry = new Entry(nextSequence++, delta);
+            add(key, entry);
+            batch.put(Space.META, CrdtRows.operation(entry.sequence), DeltaCodec.encode(delta));
+        }
+    }
+
+    private void add(SetKey key, Entry entry) {
+        entries.put(key, entry);
+        bytes += entry.bytes();
+    }
+
+    /** Returns all entries as input for the next nodes. */
+    public DeltaBuilder draft() {
+        DeltaBuilder draft = new DeltaBuilder();
+        entries.forEach((key, entry) -> {
+            entry.delta.elements().forEach(draft::put);
+            if (!entry.delta.tombstones().isEmpty()) {
+                draft.remove(key, entry.delta.tombstones());
+            }
+        });
+        return draft;
+    }
+
+    /** Stages the deletion of all rows. Call {@link #forget} once the batch is written. */
+    public void clear(WriteBatch batch) {
+        entries.values().forEach(entry -> batch.delete(Space.META, CrdtRows.operation(entry.sequence)));
+    }
+
+    public void forget() {
+        entries.clear();
+        bytes = 0;
+    }
+}

@@ -1,0 +1,346 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.engine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.raft.log.RatisFiles;
+import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
+import org.pinion.consensus.raft.replication.Libp2pRpcType;
+import org.pinion.consensus.raft.replication.ReplicationGuard;
+import org.pinion.consensus.raft.replication.SerialAppends;
+import org.pinion.consensus.raft.statemachine.PinStateMachine;
+import org.pinion.consensus.raft.support.MemberStatus;
+import org.pinion.consensus.raft.support.RaftSettings;
+import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.observations.Figure;
+
+/**
+ * The adapter to Apache Ratis: one Raft group, members named by peer ID, and failures as {@link ClusterException}.
+ * Thread-safe.
+ */
+public final class RatisEngine implements AutoCloseable {
+
+    private final RaftPeerId self;
+    private final RaftServer server;
+    private final RaftServer.Division division;
+    /** Calls the division directly. The server would hand each request to a thread that only waits for the result. */
+    private final RaftClientAsynchronousProtocol direct;
+
+    private final ReplicationGuard admission;
+    private final SerialAppends appends;
+
+    private final PinStateMachine machine;
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong calls = new AtomicLong();
+
+    private RatisEngine(RaftPeerId self, RaftServer server, PinStateMachine machine, RaftSettings settings)
+            throws IOException {
+        this.self = self;
+        this.server = server;
+
+        this.machine = machine;
+        division = server.getDivision(RatisFiles.GROUP);
+        direct = (RaftClientAsynchronousProtocol) division;
+        admission = new ReplicationGuard(division);
+        appends = new SerialAppends(
+                ((RaftServerAsynchronousProtocol) division)::appendEntriesAsync, settings.networkTimeout());
+    }
+
+    /**
+     * Starts the engine.
+     *
+     * @param founders the initial members if there is no log yet; empty to wait until a leader adds this peer
+     * @param fresh whether there is no log yet
+     */
+    public static RatisEngine start(
+            PeerId self,
+            Collection<PeerId> founders,
+            boolean fresh,
+            Path folder,
+            RaftSettings settings,
+            Libp2pRaftRpc rpc,
+            PinStateMachine machine)
+            throws IOException {
+        Parameters parameters = new Parameters();
+        parameters.put(Libp2pRpcType.RPC, rpc, Libp2pRaftRpc.class);
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        // Ratis loads its classes by name, with the context class loader of the thread that uses it first.
+        thread.setContextClassLoader(RatisEngine.class.getClassLoader());
+        RaftServer server = null;
+        try {
+            server = RaftServer.newBuilder()
+                    .setServerId(id(self))
+                    .setGroup(RaftGroup.valueOf(
+                            RatisFiles.GROUP,
+                            founders.stream().map(RatisEngine::peer).toList()))
+                    .setOption(fresh ? StartupOption.FORMAT : StartupOption.RECOVER)
+                    .setStateMachine(machine)
+                    .setProperties(RatisProperties.of(settings, folder))
+                    .setParameters(parameters)
+                    .build();
+            server.start();
+            return new RatisEngine(id(self), server, machine, settings);
+        } catch (IOException | RuntimeException e) {
+            machine.stopSoon();
+            if (server != null) {
+                server.close();
+            }
+            throw e;
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    private static RaftPeerId id(PeerId peer) {
+        return RaftPeerId.valueOf(peer.toString());
+    }
+
+    private static RaftPeer peer(PeerId peer) {
+        return RaftPeer.newBuilder().setId(id(peer)).setAddress("/p2p/" + peer).build();
+    }
+
+    static PeerId peer(RaftPeerId id) {
+        return PeerId.parse(id.toString());
+    }
+
+    /** Handles a Raft RPC from another peer. */
+    public CompletionStage<byte[]> handle(PeerId sender, RequestType type, byte[] content) throws IOException {
+        return Libp2pRaftRpc.handle(server, appends, admission, sender, type, content);
+    }
+
+    /** Returns false if the engine has stopped, as it does when its log cannot be written. */
+    public boolean isAlive() {
+        return division.getInfo().isAlive() && !appends.hasFailed();
+    }
+
+    /** Returns the leader as this peer knows it, or null if there is none or it is not ready yet. */
+    public @Nullable PeerId leader() {
+        DivisionInfo info = division.getInfo();
+        RaftPeerId leader = info.isLeader() ? info.isLeaderReady() ? self : null : info.getLeaderId();
+        return leader == null || leader.toString().isEmpty() ? null : peer(leader);
+    }
+
+    /** See {@link org.pinion.consensus.raft.replication.ReplicationGuard#takeForeignLeader}. */
+    public @Nullable PeerId takeForeignLeader() {
+        return admission.takeForeignLeader();
+    }
+
+    /** Returns true if this peer is the leader and is ready. */
+    public boolean isLeader() {
+        return division.getInfo().isLeaderReady();
+    }
+
+    /** Returns this peer's commit index. */
+    long commitIndex() {
+        return division.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Returns the members, sorted. */
+    public List<PeerId> members() {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .map(member -> peer(member.getId()))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the index of the configuration entry that lists the current members. */
+    public long membersSince() {
+        return division.getRaftConf().getLogEntryIndex();
+    }
+
+    /** Returns this peer's view of the cluster. */
+    public MemberStatus view() {
+        DivisionInfo info = division.getInfo();
+        RaftLog log = division.getRaftLog();
+        PeerId leader = leader();
+        return new MemberStatus(
+                info.getCurrentTerm(),
+                leader == null ? "" : leader.toString(),
+                Math.max(log.getNextIndex() - 1, log.getSnapshotIndex()),
+                commitIndex(),
+                info.getLastAppliedIndex(),
+                log.getSnapshotIndex(),
+                membersSince(),
+                members(),
+                admission.isWaiting());
+    }
+
+    /** Returns the highest commit index known of any member. This peer may not have that entry yet. */
+    public long highestCommitIndex() {
+        return division.getCommitInfos().stream()
+                .mapToLong(CommitInfoProto::getCommitIndex)
+                .max()
+                .orElse(-1);
+    }
+
+    /** Returns the Raft metrics. */
+    public List<Figure> figures() {
+        DivisionInfo info = division.getInfo();
+        long applied = info.getLastAppliedIndex();
+        return List.of(
+                Figure.gauge("pinion_raft_term", "Current Raft term", info.getCurrentTerm()),
+                Figure.gauge("pinion_raft_leader", "1 if this peer is the Raft leader", isLeader() ? 1 : 0),
+                Figure.gauge(
+                        "pinion_raft_index", "Index of the last Raft entry applied to this peer's pin set", applied),
+                Figure.gauge(
+                        "pinion_raft_lag",
+                        "Committed Raft entries not yet applied to this peer's pin set",
+                        Math.max(0, highestCommitIndex() - applied)));
+    }
+
+    /**
+     * Commits an entry and returns its index. A retry with the same client and number is committed only once. Leader
+     * only.
+     *
+     * @param from the client's ID, which is random for each start of a peer
+     * @param number the sequence number of the client's request
+     */
+    public CompletableFuture<Long> commit(UUID from, long number, byte[] entry) {
+        return reply(() -> direct.submitClientRequestAsync(RaftClientRequest.newBuilder()
+                        .setClientId(ClientId.valueOf(from))
+                        .setServerId(self)
+                        .setGroupId(RatisFiles.GROUP)
+                        .setCallId(number)
+                        .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
+                        .setType(RaftClientRequest.writeRequestType())
+                        .build()))
+                .thenApply(RaftClientReply::getLogIndex);
+    }
+
+    /** Changes the configuration to these members. Leader only. */
+    public CompletableFuture<Void> setMembers(Collection<PeerId> members) {
+        SetConfigurationRequest request = new SetConfigurationRequest(
+                client,
+                self,
+                RatisFiles.GROUP,
+                calls.incrementAndGet(),
+                members.stream().map(RatisEngine::peer).toList());
+        return reply(() -> server.setConfigurationAsync(request)).thenApply(done -> null);
+    }
+
+    /** Ensures that there is a snapshot to send to a new member. */
+    public CompletableFuture<Void> takeSnapshot(Duration timeout) {
+        return reply(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                        client, self, RatisFiles.GROUP, calls.incrementAndGet(), timeout.toMillis(), 1)))
+                .thenApply(done -> null);
+    }
+
+    /** Transfers leadership. */
+    public CompletableFuture<Void> transferTo(PeerId next, Duration timeout) {
+        return reply(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
+                        client, self, RatisFiles.GROUP, calls.incrementAndGet(), id(next), timeout.toMillis())))
+                .thenApply(done -> null);
+    }
+
+    @FunctionalInterface
+    private interface Request {
+        CompletableFuture<RaftClientReply> send() throws IOException;
+    }
+
+    private static CompletableFuture<RaftClientReply> reply(Request request) {
+        CompletableFuture<RaftClientReply> sent;
+        try {
+            sent = request.send();
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(failure(e));
+        }
+        return sent.handle((reply, thrown) -> {
+            Throwable failure = thrown == null ? reply.getException() : thrown;
+            if (failure != null) {
+                throw failure(failure);
+            }
+            return reply;
+        });
+    }
+
+    /**
+     * Maps a Ratis failure to an error code. {@code UNAVAILABLE} means that a retry, perhaps with a new leader, can
+     * succeed.
+     */
+    private static ClusterException failure(Throwable thrown) {
+        Throwable cause = thrown;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof ReconfigurationInProgressException) {
+            return new ClusterException(
+                    ErrorCode.UNAVAILABLE, "another peer is being added or removed; try again after that", cause);
+        }
+        if (cause instanceof ReconfigurationTimeoutException) {
+            return new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the new peer stopped responding before it had caught up", cause);
+        }
+        boolean later = cause instanceof NotLeaderException
+                || cause instanceof LeaderNotReadyException
+                || cause instanceof LeaderSteppingDownException
+                || cause instanceof ServerNotReadyException;
+        return new ClusterException(
+                later ? ErrorCode.UNAVAILABLE : ErrorCode.INTERNAL, "raft: " + cause.getMessage(), cause);
+    }
+
+    /** Completes when the entry has been applied to this peer's pin set. */
+    public CompletableFuture<Void> applied(long index) {
+        return machine.applied(index);
+    }
+
+    @Override
+    public void close() {
+        machine.stopSoon();
+        try {
+            server.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

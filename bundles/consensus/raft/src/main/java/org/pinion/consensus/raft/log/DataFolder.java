@@ -1,0 +1,192 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.log;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.common.RaftBackups;
+import org.pinion.consensus.raft.snapshot.SnapshotFile;
+import org.pinion.consensus.raft.storage.PinRemovals;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The folder that holds the log. A log is valid only together with its pin set, so a row in the datastore names the
+ * folder that it belongs to. Backups are kept beside it as {@code raft.old.0} and so on and hold only pins. If a backup
+ * is moved into the folder's place, its pins become the initial state of a new cluster.
+ */
+public final class DataFolder {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
+    private static final String NAME_ROW = "folder";
+    private static final Pattern NAME = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    private final Path folder;
+    private final RaftBackups backups;
+
+    /**
+     * How to start the engine.
+     *
+     * @param fresh whether there is no log
+     * @param founders the initial members; empty if this peer waits to be added
+     */
+    public record Start(boolean fresh, List<PeerId> founders) {}
+
+    public DataFolder(Path folder, int backups) {
+        this.folder = folder.toAbsolutePath();
+        this.backups = new RaftBackups(folder, backups);
+    }
+
+    /** Returns the folder's path. */
+    public Path path() {
+        return folder;
+    }
+
+    /** Recovers the existing log, or starts a new cluster with {@code founders} as its members. */
+    public Start open(PinStorage storage, List<PeerId> founders, SnapshotFile.Listener listener) throws IOException {
+        Start known = known(storage);
+        if (known != null) {
+            LogRecovery.run(folder, storage);
+            return known;
+        }
+        if (backups.isOfReference()) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    folder
+                            + " was written by the Go version and is left untouched: migrate its pins with its \"state export\""
+                            + " and our \"state import\", after moving the folder away, or join others with"
+                            + " --bootstrap");
+        }
+        Path restored = backups.restoredPins();
+        if (Files.exists(restored)) {
+            SnapshotFile.check(restored, storage.codec());
+            savePins(storage);
+            SnapshotFile.apply(
+                    storage, restored, TermIndex.valueOf(0, 0), PinRemovals.keepingContent(storage), listener);
+            LOG.info("restored {} pins from {}", storage.pins().size(), restored);
+            Files.delete(restored);
+        } else if (storage.pins().size() == 0 && LogRecovery.hasLog(folder)) {
+            throw new IOException(
+                    "there is a log, but the datastore is empty; if its disk is not mounted, mount it and restart;"
+                            + " to start with an empty pin set, run \"state cleanup\"");
+        }
+        if (LogRecovery.hasLog(folder)) {
+            LOG.warn("the log in {} does not belong to this datastore and was moved to {}", folder, backups.setAside());
+        } else {
+            backups.deleteLog();
+        }
+        return begin(storage, founders);
+    }
+
+    /**
+     * Returns null unless there is a log that belongs to this datastore.
+     *
+     * @throws IOException if the log was started with another datastore
+     */
+    private @Nullable Start known(PinStorage storage) throws IOException {
+        byte[] name = storage.row(NAME_ROW);
+        if (name == null) {
+            return null;
+        }
+        Path file = folder.resolve(RaftBackups.FOUNDERS_FILE);
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+        String first = lines.isEmpty() ? "" : lines.get(0);
+        boolean hasLog = LogRecovery.hasLog(folder);
+        if (first.equals(new String(name, StandardCharsets.US_ASCII))) {
+            List<PeerId> founders = parse(lines.subList(1, lines.size()));
+            if (founders != null) {
+                return new Start(false, founders);
+            }
+        } else if (hasLog && NAME.matcher(first).matches()) {
+            throw new IOException(file + " names another datastore than this peer's; put the matching folder back");
+        }
+        if (!hasLog) {
+            return null;
+        }
+        // The founders matter only until the log has its first entry, which lists the members.
+        LOG.warn("{} is missing or damaged; the members are taken from the log", file);
+        return new Start(false, List.of());
+    }
+
+    private static @Nullable List<PeerId> parse(List<String> ids) {
+        try {
+            return ids.stream().map(PeerId::parse).toList();
+        } catch (IllegalArgumentException damaged) {
+            return null;
+        }
+    }
+
+    /** Reads the last recorded members while the engine is stopped; empty if there is no readable log. */
+    public List<PeerId> members(PinStorage storage) {
+        try {
+            return known(storage) == null ? List.of() : RatisFiles.membersIn(folder);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("cannot read the members in {}: {}", folder, e.toString());
+            return List.of();
+        }
+    }
+
+    /** Moves the Raft state to a backup, leaves the pins in place, and prepares to be added to a cluster. */
+    public Start join(PinStorage storage) throws IOException {
+        clean(storage);
+        return begin(storage, List.of());
+    }
+
+    private Start begin(PinStorage storage, List<PeerId> founders) throws IOException {
+        String name = UUID.randomUUID().toString();
+        DurableFiles.createDirectories(folder);
+        String lines =
+                founders.stream().map(founder -> founder + "\n").collect(Collectors.joining("", name + "\n", ""));
+        DurableFiles.replace(
+                folder.resolve(RaftBackups.FOUNDERS_FILE), out -> out.write(lines.getBytes(StandardCharsets.US_ASCII)));
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        PinStorage.forget(batch);
+        PinStorage.installed(batch, 0);
+        PinStorage.row(batch, NAME_ROW, name.getBytes(StandardCharsets.US_ASCII));
+        storage.store().write(batch, Durability.SYNC);
+        return new Start(true, founders);
+    }
+
+    /** Turns the folder into a numbered backup, if there are pins. The pins in the datastore stay. */
+    public void clean(PinStorage storage) throws IOException {
+        if (backups.isOfReference() || Files.exists(backups.restoredPins())) {
+            LOG.info("the old data folder is kept in {}", backups.saveFolder());
+        }
+        savePins(storage);
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        PinStorage.forget(batch);
+        storage.store().write(batch, Durability.SYNC);
+        backups.deleteLog();
+    }
+
+    private void savePins(PinStorage storage) throws IOException {
+        backups.savePins(storage.store(), storage.codec())
+                .ifPresent(saved -> LOG.info("the old pin set is kept in {}", saved));
+    }
+}

@@ -1,0 +1,90 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.log;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Varint;
+
+/**
+ * One change of the pin set. A log entry holds several. Each carries the whole pin, so changes are independent of each
+ * other and idempotent.
+ *
+ * <pre>
+ * entry:  | version 1 | change | change | ...
+ * change: | 1 = pin, 2 = unpin | CID | pin only: varint n | n bytes of the pin as protobuf |
+ * </pre>
+ *
+ * @param cid the pin's CID
+ * @param value the pin as {@code PinCodec} encodes it, or null for an unpin
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record PinCommand(Cid cid, byte @Nullable [] value) {
+    private static final int VERSION = 1;
+    private static final int PIN = 1;
+    private static final int UNPIN = 2;
+    private static final int OVERHEAD = 12;
+
+    /** Returns an upper bound of the encoded size. */
+    public int bytes() {
+        return OVERHEAD + cid.bytes().length + (value == null ? 0 : value.length);
+    }
+
+    public static byte[] encode(List<PinCommand> changes) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(
+                1 + changes.stream().mapToInt(PinCommand::bytes).sum());
+        out.write(VERSION);
+        for (PinCommand change : changes) {
+            out.write(change.value == null ? UNPIN : PIN);
+            out.writeBytes(change.cid.bytes());
+            if (change.value != null) {
+                out.writeBytes(Varint.encode(change.value.length));
+                out.writeBytes(change.value);
+            }
+        }
+        return out.toByteArray();
+    }
+
+    /**
+     * Decodes a log entry.
+     *
+     * @throws IllegalArgumentException if it is malformed or has a newer version
+     */
+    public static List<PinCommand> decode(ByteBuffer entry) {
+        if (!entry.hasRemaining() || entry.get() != VERSION) {
+            throw new IllegalArgumentException("the log entry is empty or has an unknown version");
+        }
+        List<PinCommand> changes = new ArrayList<>();
+        while (entry.hasRemaining()) {
+            int kind = entry.get();
+            Cid cid = Cid.read(entry);
+            switch (kind) {
+                case PIN -> changes.add(new PinCommand(cid, read(entry)));
+                case UNPIN -> changes.add(new PinCommand(cid, null));
+                default -> throw new IllegalArgumentException("change of unknown kind " + kind);
+            }
+        }
+        return changes;
+    }
+
+    private static byte[] read(ByteBuffer entry) {
+        byte[] bytes = new byte[Varint.readInt(entry, entry.remaining())];
+        entry.get(bytes);
+        return bytes;
+    }
+}

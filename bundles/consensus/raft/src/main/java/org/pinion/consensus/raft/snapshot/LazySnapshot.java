@@ -1,0 +1,67 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.snapshot;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.MemoizedSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot whose file is written only when a peer needs it. The file may include later changes. That is harmless,
+ * because the peer applies them again with the entries after the snapshot.
+ */
+public final class LazySnapshot implements SnapshotInfo {
+    private static final Pattern NAME = Pattern.compile("pins-(\\d+)-(\\d+)");
+
+    private final TermIndex last;
+    private final MemoizedSupplier<FileInfo> file;
+
+    public LazySnapshot(TermIndex last, Supplier<FileInfo> writer) {
+        this.last = last;
+        file = MemoizedSupplier.valueOf(writer);
+    }
+
+    /** Returns the path of a snapshot's file. */
+    public static Path file(Path folder, TermIndex last) {
+        return folder.resolve("pins-" + last.getTerm() + "-" + last.getIndex());
+    }
+
+    /** Parses the term and index from a file's name; returns null if it is not a snapshot. */
+    public static @Nullable TermIndex termIndex(Path file) {
+        Matcher name = NAME.matcher(file.getFileName().toString());
+        return name.matches() ? TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))) : null;
+    }
+
+    @Override
+    public TermIndex getTermIndex() {
+        return last;
+    }
+
+    @Override
+    public List<FileInfo> getFiles() {
+        return List.of(file.get());
+    }
+
+    @Override
+    public String toString() {
+        return "pins as of " + last;
+    }
+}

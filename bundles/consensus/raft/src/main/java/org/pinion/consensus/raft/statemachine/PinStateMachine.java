@@ -1,0 +1,397 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.statemachine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.raft.log.LogDirectorySync;
+import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.snapshot.LazySnapshot;
+import org.pinion.consensus.raft.snapshot.SnapshotFile;
+import org.pinion.consensus.raft.storage.PinRemovals;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Raft state machine, which applies committed entries to the pin set. The log is durable first, so the pin set
+ * needs no fsync: after a crash it is at an earlier entry, and the rest is replayed. Taking a snapshot is therefore
+ * only an fsync, and a file with all pins is written only when a peer needs one.
+ *
+ * <p>The engine applies entries on one thread; {@link #pause} and the getters are called from others.
+ */
+public final class PinStateMachine extends BaseStateMachine {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
+    private static final long RETRY_MILLIS = 1000;
+
+    private final PinStorage storage;
+    private final boolean keepsPins;
+    private final Observer observer;
+    private final AppliedIndex applied = new AppliedIndex();
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final CatchUpGate gate;
+    private @Nullable Path folder;
+    private volatile @Nullable Path incoming;
+    private volatile @Nullable LogDirectorySync logDirectory;
+    private volatile @Nullable TermIndex snapshot;
+    private @Nullable LazySnapshot onDemand;
+    /** An entry could not be written before shutdown. It and all later entries are replayed at the next start. */
+    private boolean givenUp;
+
+    /** Receives the state machine's events. Implementations must not block. */
+    public interface Observer extends SnapshotFile.Listener {
+        /** The leader or its term has changed. */
+        void leaderChanged();
+
+        /** A committed entry cannot be written. Called repeatedly until the write succeeds. */
+        void applyBlocked();
+
+        /** The engine has stopped on its own. */
+        void stopped(String reason);
+    }
+
+    /**
+     * Creates a state machine that the engine initializes.
+     *
+     * @param keepsPins whether pins that exist without a log become the cluster's initial state; otherwise they are
+     *     replaced
+     */
+    public PinStateMachine(PinStorage storage, boolean keepsPins, Observer observer) {
+        this.storage = storage;
+        this.keepsPins = keepsPins;
+        this.observer = observer;
+        gate = new CatchUpGate(storage);
+    }
+
+    /** See {@link CatchUpGate#release}. Thread-safe. */
+    public boolean releaseUnpins() {
+        return gate.release(observer);
+    }
+
+    /** Completes when the entry has been applied to this peer's pin set. Thread-safe. */
+    public CompletableFuture<Void> applied(long index) {
+        return applied.reached(index);
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage raft) throws IOException {
+        super.initialize(server, group, raft);
+        folder = raft.getStorageDir().getStateMachineDir().toPath();
+        incoming = raft.getStorageDir().getTmpDir().toPath();
+        logDirectory = new LogDirectorySync(raft.getStorageDir().getCurrentDir().toPath());
+        Path root = raft.getStorageDir().getRoot().toPath();
+        DurableFiles.sync(root);
+        DurableFiles.syncParent(root);
+        getLifeCycle().startAndTransition(this::load, IOException.class);
+    }
+
+    /** The engine waits for this before it counts entries as durable. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        try {
+            Objects.requireNonNull(logDirectory, "not initialized").syncIfChanged();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Fsyncs a snapshot received from the leader. Ratis does not, and is about to delete the log that it replaces. */
+    @Override
+    public void pause() {
+        try {
+            DurableFiles.syncTree(Objects.requireNonNull(incoming, "not initialized"));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the leader's snapshot cannot be fsynced", e);
+        }
+        if (getLifeCycleState() == LifeCycle.State.RUNNING) {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+    }
+
+    /** Installs a snapshot that was received from the leader. */
+    @Override
+    public void reinitialize() throws IOException {
+        getLifeCycle().startAndTransition(this::load, IOException.class);
+    }
+
+    private void load() throws IOException {
+        TermIndex last = storage.applied();
+        if (last == null && keepsPins && storage.pins().size() > 0) {
+            last = TermIndex.valueOf(0, 0);
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+            PinStorage.applied(batch, last);
+            storage.store().write(batch, Durability.SYNC);
+        }
+        for (Path file : files()) {
+            TermIndex sent = LazySnapshot.termIndex(file);
+            if (sent != null && (last == null || sent.getIndex() > last.getIndex())) {
+                install(file, sent, last == null || last.getTerm() == 0);
+                LOG.info(
+                        "installed the leader's snapshot as of entry {}: {} pins",
+                        sent,
+                        storage.pins().size());
+                last = sent;
+            }
+            Files.delete(file);
+        }
+        snapshot = last;
+        setLastAppliedTermIndex(last == null ? TermIndex.INITIAL_VALUE : last);
+        applied.advance(getLastAppliedTermIndex().getIndex());
+    }
+
+    /**
+     * {@code foreign} means that the current pins are not from this cluster's log, so removing them must not unpin
+     * content.
+     */
+    private void install(Path file, TermIndex sent, boolean foreign) throws IOException {
+        SnapshotFile.check(file, storage.codec());
+        PinRemovals removals = gate.enter();
+        try {
+            SnapshotFile.apply(storage, file, sent, foreign ? PinRemovals.keepingContent(storage) : removals, observer);
+        } finally {
+            gate.leave();
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        Path here = folder;
+        if (here == null || !Files.isDirectory(here)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(here)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        TermIndex last = TermIndex.valueOf(entry);
+        List<PinCommand> changes =
+                PinCommand.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+        startFromNothing(last);
+        PinRemovals removals = gate.enter();
+        try {
+            for (int from = 0; from < changes.size(); ) {
+                int to = distinct(changes, from);
+                apply(changes.subList(from, to), last, to == changes.size(), removals);
+                from = to;
+            }
+        } finally {
+            gate.leave();
+        }
+        reached(last);
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        TermIndex last = TermIndex.valueOf(term, index);
+        startFromNothing(last);
+        reached(last);
+    }
+
+    private void reached(TermIndex last) {
+        if (givenUp) {
+            return;
+        }
+        updateLastAppliedTermIndex(last);
+        applied.advance(last.getIndex());
+    }
+
+    /** A peer that replays the log from its first entry must start with an empty pin set. */
+    private void startFromNothing(TermIndex first) {
+        if (first.getIndex() == 0 && storage.pins().size() > 0) {
+            gate.enter();
+            try {
+                PinRemovals.keepingContent(storage).removeAll(this::write);
+            } finally {
+                gate.leave();
+            }
+        }
+    }
+
+    /**
+     * Returns the end of the longest run of changes with distinct CIDs; a batch is staged against the stored state
+     * only.
+     */
+    private static int distinct(List<PinCommand> changes, int from) {
+        Set<Object> seen = new HashSet<>();
+        int to = from;
+        while (to < changes.size() && seen.add(changes.get(to).cid())) {
+            to++;
+        }
+        return to;
+    }
+
+    private void apply(List<PinCommand> changes, TermIndex entry, boolean ends, PinRemovals removals) {
+        boolean room = changes.stream().allMatch(change -> change.value() == null);
+        WriteBatch batch = new WriteBatch(room ? Purpose.MAKING_ROOM : Purpose.RECORDS);
+        List<PinChange> done = new ArrayList<>(changes.size());
+        for (PinCommand change : changes) {
+            byte[] value = change.value();
+            if (value != null) {
+                Pin pin = storage.codec().decode(value);
+                storage.writer().put(batch, pin, value);
+                done.add(new PinChange(pin, true));
+            } else {
+                storage.pins()
+                        .get(change.cid())
+                        .ifPresentOrElse(
+                                old -> removals.stage(batch, old, done),
+                                () -> storage.writer().remove(batch, change.cid()));
+            }
+        }
+        if (ends) {
+            PinStorage.applied(batch, entry);
+        }
+        write(batch, done);
+    }
+
+    /**
+     * Writes a batch, retrying while the disk rejects it; no later entry is applied in the meantime. It never throws,
+     * because Ratis loops and keeps its folder locked if it sees a failure during shutdown.
+     */
+    private void write(WriteBatch batch, List<PinChange> changes) {
+        for (int attempt = 1; !givenUp; attempt++) {
+            try {
+                storage.store().write(batch, Durability.LATER);
+                storage.writer().written();
+                observer.changed(changes);
+                return;
+            } catch (ClusterException e) {
+                if (attempt % 60 == 1) {
+                    LOG.error("a committed entry cannot be written, retrying: {}", e.getMessage());
+                }
+                observer.applyBlocked();
+                givenUp = isClosing();
+            }
+        }
+        storage.writer().discarded();
+    }
+
+    private boolean isClosing() {
+        try {
+            return closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    /** Stops retrying failed writes. Thread-safe. */
+    public void stopSoon() {
+        closing.countDown();
+    }
+
+    /**
+     * Fsyncs the pin set, so that the log can be purged up to the last applied entry.
+     *
+     * @throws IOException if the write fails; Ratis survives no other kind of exception here
+     */
+    @Override
+    public long takeSnapshot() throws IOException {
+        TermIndex last = getLastAppliedTermIndex();
+        if (last.getIndex() < 0) {
+            return last.getIndex();
+        }
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        PinStorage.applied(batch, last);
+        try {
+            storage.store().write(batch, Durability.SYNC);
+        } catch (ClusterException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        snapshot = last;
+        return last.getIndex();
+    }
+
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        TermIndex last = snapshot;
+        return last == null ? null : pinsOf(last);
+    }
+
+    private synchronized LazySnapshot pinsOf(TermIndex last) {
+        LazySnapshot known = onDemand;
+        if (known == null || !known.getTermIndex().equals(last)) {
+            known = new LazySnapshot(last, () -> {
+                try {
+                    Path here = Objects.requireNonNull(folder, "not initialized");
+                    FileInfo file = SnapshotFile.write(storage, LazySnapshot.file(here, last));
+                    LOG.info(
+                            "sending a snapshot of {} pins, {} bytes, to a peer that is behind",
+                            storage.pins().size(),
+                            file.getFileSize());
+                    return file;
+                } catch (IOException e) {
+                    throw new UncheckedIOException("the pin set cannot be written to a file for another peer", e);
+                }
+            });
+            onDemand = known;
+        }
+        return known;
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        observer.leaderChanged();
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        observer.stopped("the log cannot be written: " + cause.getMessage());
+    }
+
+    @Override
+    public void close() {
+        stopSoon();
+        getLifeCycle().checkStateAndClose();
+        applied.close();
+    }
+}
