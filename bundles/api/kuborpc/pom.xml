@@ -26,15 +26,8 @@
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <!-- the table of file extensions; bnd.bnd puts it into the bundle -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>mime-db</artifactId>
-      <version>${mimedb.version}</version>
-      <scope>provided</scope>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>

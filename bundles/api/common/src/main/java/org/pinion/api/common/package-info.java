@@ -11,8 +11,15 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** What the gateway and the Kubo RPC API share. */
+/**
+ * What the gateway and the Kubo RPC API share: access to the embedded IPFS node within the deadline of a request, and
+ * responses in Kubo's formats. A library without components.
+ */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.pinion.api.common;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The HTTP gateway of the embedded IPFS node. */
+/** The HTTP gateway of the embedded IPFS node: path gateway, trustless gateway and delegated routing. */
 @NullMarked
 package org.pinion.api.gateway;
 

@@ -144,7 +144,9 @@ public final class IpfsProxy implements HttpApi {
     private CompletionStage<Void> handle(Exchange exchange) {
         Exchange.Request request = exchange.request();
         if (REFUSED.contains(request.method()) || !request.rawTarget().startsWith("/")) {
-            exchange.header("Content-Type", "application/json").header("Connection", "close");
+            exchange.header("Content-Type", "application/json")
+                    .header("Allow", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS")
+                    .header("Connection", "close");
             return Replies.error(
                     exchange, 405, request.method() + " " + request.rawTarget() + " is not passed on to the IPFS node");
         }

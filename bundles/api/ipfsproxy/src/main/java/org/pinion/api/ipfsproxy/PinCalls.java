@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -137,15 +138,15 @@ final class PinCalls {
 
     /** What the paths lead to; all of them are read before the first one is followed. */
     private List<Cid> resolved(List<String> texts, String prefix) {
-        List<ContentPath> paths = new ArrayList<>();
+        List<IpfsPath> paths = new ArrayList<>();
         for (String text : texts) {
             try {
-                paths.add(ContentPath.parse(text));
+                paths.add(ProxyPaths.parse(text));
             } catch (IllegalArgumentException e) {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, prefix + e.getMessage(), e);
             }
         }
-        return paths.stream().map(path -> path.resolve(swarm)).toList();
+        return paths.stream().map(path -> ProxyPaths.resolve(path, swarm)).toList();
     }
 
     private static CompletionStage<Void> pins(Exchange exchange, CidText text, List<Cid> cids) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -116,7 +117,7 @@ final class PinListing {
         List<String> found = new ArrayList<>();
         for (String argument : arguments) {
             Pin pin = pinset.get()
-                    .get(path(argument).resolve(swarm))
+                    .get(ProxyPaths.resolve(path(argument), swarm))
                     .filter(query::wants)
                     .orElseThrow(() ->
                             new ClusterException(ErrorCode.NOT_FOUND, "Error: path '" + argument + "' is not pinned"));
@@ -128,9 +129,9 @@ final class PinListing {
         return exchange.write(bytes);
     }
 
-    private static ContentPath path(String text) {
+    private static IpfsPath path(String text) {
         try {
-            return ContentPath.parse(text);
+            return ProxyPaths.parse(text);
         } catch (IllegalArgumentException e) {
             throw PinParameters.bad(String.valueOf(e.getMessage()));
         }

@@ -85,6 +85,7 @@ class HostileClientsTest {
     void keepsConnectAndTraceToItself() throws IOException {
         assertThat(proxy.ask("TRACE", "/x"))
                 .startsWith("HTTP/1.1 405 ")
+                .contains("Allow: GET, HEAD, POST")
                 .contains("{\"Message\":\"TRACE /x is not passed on to the IPFS node\"");
         assertThat(proxy.raw("CONNECT other:80 HTTP/1.1\r\nHost: other:80\r\n\r\n"))
                 .startsWith("HTTP/1.1 40");

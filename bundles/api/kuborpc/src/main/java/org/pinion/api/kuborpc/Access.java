@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.pinion.api.common.Exchanges;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpSettings;
@@ -63,7 +64,7 @@ final class Access {
         }
         if (!request.method().equals("POST")) {
             exchange.header("Allow", "OPTIONS, POST");
-            Reply.plain(exchange, 405, "405 - Method Not Allowed");
+            Exchanges.sendText(exchange, 405, "405 - Method Not Allowed");
             return true;
         }
         Optional<String> origin = request.header("origin").filter(text -> !text.isEmpty());
@@ -76,7 +77,7 @@ final class Access {
         boolean allowed = origin.map(this::isAllowed).orElse(true)
                 && referer.map(text -> isAllowed(originOf(text))).orElse(true);
         if (browser || !allowed) {
-            Reply.plain(exchange, 403, "403 - Forbidden");
+            Exchanges.sendText(exchange, 403, "403 - Forbidden");
             return true;
         }
         return false;

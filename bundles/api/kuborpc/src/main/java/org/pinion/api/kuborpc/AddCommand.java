@@ -21,6 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagRoot;
@@ -44,11 +47,11 @@ import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 final class AddCommand {
     private static final int MAX_ENTRIES = 200_000;
 
-    private final Node node;
+    private final EmbeddedNode node;
     private final String profile;
 
     /** @param profile the import profile that counts where a call says nothing; empty = none */
-    AddCommand(Node node, String profile) {
+    AddCommand(EmbeddedNode node, String profile) {
         this.node = node;
         this.profile = profile;
     }
@@ -205,7 +208,7 @@ final class AddCommand {
 
         private void added(String name, DagRoot root) throws IOException {
             if (!silent) {
-                tell(Json.object(
+                tell(KuboJson.object(
                         "Name", name,
                         "Hash", cids.of(root.cid()),
                         "Size", Long.toString(root.cumulativeBytes())));
@@ -239,7 +242,7 @@ final class AddCommand {
             Cid cid = root.cid();
             if (options.pin() && keep != null) {
                 PinOptions named = PinOptions.builder().name(options.pinName()).build();
-                Node.await(node.connector().pin(Pin.of(cid, named)), call.deadline());
+                EmbeddedNode.await(node.connector().pin(Pin.of(cid, named)), call.deadline());
             }
         }
 
@@ -301,7 +304,7 @@ final class AddCommand {
 
             private void tell() throws IOException {
                 told = bytes;
-                Session.this.tell(Json.object("Name", name, "Bytes", bytes));
+                Session.this.tell(KuboJson.object("Name", name, "Bytes", bytes));
             }
         }
     }

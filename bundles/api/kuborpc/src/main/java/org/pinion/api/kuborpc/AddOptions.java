@@ -14,6 +14,7 @@
 package org.pinion.api.kuborpc;
 
 import java.util.Locale;
+import org.pinion.api.common.KuboException;
 import org.pinion.ipld.dag.unixfs.DirectoryLimits;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.dag.unixfs.Layout;
@@ -73,11 +74,11 @@ record AddOptions(
     private static void refuseOthers(KuboCall call) {
         for (String name : new String[] {"nocopy", "fscache"}) {
             if (call.flag(name, false)) {
-                throw Absent.filestore("add with " + name);
+                throw UnsupportedCommands.filestore("add with " + name);
             }
         }
         if (!call.option("to-files", "").isEmpty()) {
-            throw Absent.files("add with to-files");
+            throw UnsupportedCommands.files("add with to-files");
         }
     }
 

@@ -18,6 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 
@@ -26,9 +29,9 @@ final class BandwidthCommand {
     /** Keeps {@code interval=0s} from using a whole CPU. */
     private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    BandwidthCommand(Node node) {
+    BandwidthCommand(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -38,7 +41,7 @@ final class BandwidthCommand {
 
     private void report(KuboCall call) throws IOException, InterruptedException {
         if (call.has("peer")) {
-            throw Absent.notThere(
+            throw UnsupportedCommands.notSupported(
                     "stats/bw for one peer",
                     "the embedded IPFS node counts traffic by protocol; use proto, or neither");
         }
@@ -61,13 +64,14 @@ final class BandwidthCommand {
 
     private Map<String, @Nullable Object> totals(KuboCall call) {
         if (!(node.network() instanceof NodeBandwidth bandwidth)) {
-            throw Absent.notThere("stats/bw", "this IPFS node does not count its traffic; see bitswap/stat");
+            throw UnsupportedCommands.notSupported(
+                    "stats/bw", "this IPFS node does not count its traffic; see bitswap/stat");
         }
         List<NodeBandwidth.Usage> usages = bandwidth.bandwidth().entrySet().stream()
                 .filter(protocol -> !call.has("proto") || protocol.getKey().equals(call.option("proto", "")))
                 .map(Map.Entry::getValue)
                 .toList();
-        return Json.object(
+        return KuboJson.object(
                 "TotalIn",
                         usages.stream().mapToLong(NodeBandwidth.Usage::inBytes).sum(),
                 "TotalOut",

@@ -19,6 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboCodecs;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
@@ -37,9 +42,9 @@ final class BlockCommands {
 
     private static final int MIN_DIGEST_BYTES = 20;
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    BlockCommands(Node node) {
+    BlockCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -53,8 +58,8 @@ final class BlockCommands {
 
     private void get(KuboCall call) throws IOException {
         byte[] data;
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            data = blocks.get(ContentPath.resolve(call.arg("cid"), blocks));
+        try (BlockFetcher blocks = call.blocks(node)) {
+            data = blocks.get(PathArgument.resolve(call.arg("cid"), blocks));
         }
         try (OutputStream out = Reply.bytes(call, "application/vnd.ipld.raw", -1)) {
             out.write(data);
@@ -62,9 +67,9 @@ final class BlockCommands {
     }
 
     private void stat(KuboCall call) throws IOException {
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            Cid cid = ContentPath.resolve(call.arg("cid"), blocks);
-            Reply.single(call, Json.object("Key", call.cids().of(cid), "Size", blocks.get(cid).length));
+        try (BlockFetcher blocks = call.blocks(node)) {
+            Cid cid = PathArgument.resolve(call.arg("cid"), blocks);
+            Reply.single(call, KuboJson.object("Key", call.cids().of(cid), "Size", blocks.get(cid).length));
         }
     }
 
@@ -83,9 +88,9 @@ final class BlockCommands {
                 Cid cid = address.of(data);
                 node.blocks().put(List.of(new Block(cid, data)), keep);
                 if (pin) {
-                    Node.await(node.connector().pin(Pin.of(cid, PinOptions.NONE)), call.deadline());
+                    EmbeddedNode.await(node.connector().pin(Pin.of(cid, PinOptions.NONE)), call.deadline());
                 }
-                out.put(Json.object("Key", cids.of(cid), "Size", data.length));
+                out.put(KuboJson.object("Key", cids.of(cid), "Size", data.length));
             }
         }
         if (!any) {
@@ -108,7 +113,7 @@ final class BlockCommands {
                 codec = v0 || format.equals("protobuf") ? "dag-pb" : format.equals("cbor") ? "dag-cbor" : format;
             }
             String hash = call.option("mhtype", "sha2-256");
-            return new Address(BlockValues.code(codec), hashOf(hash), call.integer("mhlen", -1), v0);
+            return new Address(KuboCodecs.code(codec), hashOf(hash), call.integer("mhlen", -1), v0);
         }
 
         Cid of(byte[] data) {
@@ -155,14 +160,14 @@ final class BlockCommands {
         CidText texts = call.cids();
         Reply.Values out = Reply.values(call);
         List<Cid> cids;
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            cids = ContentPath.resolve(call.queryArgs("cid"), blocks);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            cids = PathArgument.resolve(call.queryArgs("cid"), blocks);
         }
         for (Cid cid : cids) {
-            Supplier<Map<String, @Nullable Object>> row = () -> Json.object("Hash", texts.of(cid));
+            Supplier<Map<String, @Nullable Object>> row = () -> KuboJson.object("Hash", texts.of(cid));
             if (!node.blocks().contains(cid)) {
                 if (!force) {
-                    out.put(Json.object("Hash", texts.of(cid), "Error", "ipld: could not find " + cid));
+                    out.put(KuboJson.object("Hash", texts.of(cid), "Error", "ipld: could not find " + cid));
                 } else if (!quiet) {
                     out.put(row.get());
                 }
@@ -174,7 +179,7 @@ final class BlockCommands {
                     out.put(row.get());
                 }
             } catch (ClusterException pinned) {
-                out.put(Json.object("Hash", texts.of(cid), "Error", "pinned: " + pinned.getMessage()));
+                out.put(KuboJson.object("Hash", texts.of(cid), "Error", "pinned: " + pinned.getMessage()));
             }
         }
         out.flush();

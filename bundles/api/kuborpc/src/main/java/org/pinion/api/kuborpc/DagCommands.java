@@ -22,9 +22,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboCodecs;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.car.CarReader;
 import org.pinion.ipld.dag.car.CarWriter;
+import org.pinion.ipld.dag.unixfs.ResolvedPath;
+import org.pinion.ipld.dag.walk.DagWalkException;
+import org.pinion.ipld.dag.walk.DagWalker;
+import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
@@ -41,9 +51,9 @@ final class DagCommands {
     private static final int GROUP_BLOCKS = 256;
     private static final int MAX_ROOTS = 100_000;
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    DagCommands(Node node) {
+    DagCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -58,15 +68,15 @@ final class DagCommands {
     }
 
     private void get(KuboCall call) throws IOException {
-        long codec = BlockValues.code(call.option("output-codec", "dag-json"));
+        long codec = KuboCodecs.code(call.option("output-codec", "dag-json"));
         byte[] data;
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            ContentPath.End end = ContentPath.parse(call.arg("ref")).end(blocks);
-            Object value = BlockValues.decode(end.block().codec(), blocks.get(end.block()));
-            for (String name : end.rest()) {
-                value = ContentPath.field(value, name);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            ResolvedPath end = PathArgument.follow(PathArgument.parse(call.arg("ref")), blocks);
+            Object value = KuboCodecs.decode(end.target().codec(), blocks.get(end.target()));
+            for (String name : end.remainder()) {
+                value = DataModel.get(value, name);
             }
-            data = BlockValues.encode(codec, value);
+            data = KuboCodecs.encode(codec, value);
         }
         try (OutputStream out = Reply.bytes(call, "text/plain", -1)) {
             out.write(data);
@@ -74,15 +84,15 @@ final class DagCommands {
     }
 
     private void resolve(KuboCall call) throws IOException {
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            ContentPath.End end = ContentPath.parse(call.arg("ref")).end(blocks);
-            String rest = end.rest().isEmpty() ? "" : "/" + String.join("/", end.rest());
-            Reply.single(call, Json.object("Cid", link(end.block()), "RemPath", rest));
+        try (BlockFetcher blocks = call.blocks(node)) {
+            ResolvedPath end = PathArgument.follow(PathArgument.parse(call.arg("ref")), blocks);
+            String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
+            Reply.single(call, KuboJson.object("Cid", link(end.target()), "RemPath", rest));
         }
     }
 
     private static Map<String, @Nullable Object> link(Cid cid) {
-        return Json.object("/", cid.toString());
+        return KuboJson.object("/", cid.toString());
     }
 
     private static int limit(KuboCall call) {
@@ -91,8 +101,8 @@ final class DagCommands {
     }
 
     private void put(KuboCall call) throws IOException {
-        long input = BlockValues.code(call.option("input-codec", "dag-json"));
-        long store = BlockValues.code(call.option("store-codec", "dag-cbor"));
+        long input = KuboCodecs.code(call.option("input-codec", "dag-json"));
+        long store = KuboCodecs.code(call.option("store-codec", "dag-cbor"));
         long hash = BlockCommands.hashOf(call.option("hash", "sha2-256"));
         boolean pin = call.flag("pin", false);
         Reply.Values out = Reply.values(call);
@@ -102,7 +112,7 @@ final class DagCommands {
             while (parts.next()) {
                 any = true;
                 byte[] given = KuboCall.content(parts.content(), limit(call));
-                byte[] data = BlockValues.encode(store, BlockValues.decode(input, given));
+                byte[] data = KuboCodecs.encode(store, KuboCodecs.decode(input, given));
                 if (data.length > limit(call)) {
                     throw new KuboException("the encoded block has " + data.length + " bytes; blocks over "
                             + limit(call) + " can't be exchanged with other peers");
@@ -110,9 +120,9 @@ final class DagCommands {
                 Cid cid = Cid.v1(store, BlockCommands.accepted(Hashes.sum(hash, data)));
                 node.blocks().put(List.of(new Block(cid, data)), keep);
                 if (pin) {
-                    Node.await(node.connector().pin(Pin.of(cid, PinOptions.NONE)), call.deadline());
+                    EmbeddedNode.await(node.connector().pin(Pin.of(cid, PinOptions.NONE)), call.deadline());
                 }
-                out.put(Json.object("Cid", link(cid)));
+                out.put(KuboJson.object("Cid", link(cid)));
             }
         }
         if (!any) {
@@ -131,7 +141,7 @@ final class DagCommands {
         }
 
         Object row(CidText cids) {
-            return Json.object("Cid", cids.of(root), "Size", bytes, "NumBlocks", blocks);
+            return KuboJson.object("Cid", cids.of(root), "Size", bytes, "NumBlocks", blocks);
         }
     }
 
@@ -141,16 +151,16 @@ final class DagCommands {
         Reply.Values out = Reply.values(call);
         List<Count> counts = new ArrayList<>();
         long[] unique = new long[2];
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            Seen all = new Seen();
+        try (BlockFetcher blocks = call.blocks(node)) {
+            VisitedCids all = new VisitedCids();
             for (String text : call.args("root")) {
-                ContentPath.End end = ContentPath.parse(text).end(blocks);
-                if (!end.rest().isEmpty()) {
+                ResolvedPath end = PathArgument.follow(PathArgument.parse(text), blocks);
+                if (!end.remainder().isEmpty()) {
                     throw new KuboException("cannot return size for anything other than a DAG with a root CID");
                 }
-                Count count = new Count(end.block());
+                Count count = new Count(end.target());
                 counts.add(count);
-                new DagWalk(blocks, new Seen(), false).run(count.root, (cid, data) -> {
+                new DagWalker(blocks).walk(count.root, (cid, data) -> {
                     count.blocks++;
                     count.bytes += data.length;
                     if (all.add(cid)) {
@@ -158,13 +168,13 @@ final class DagCommands {
                         unique[1] += data.length;
                     }
                     if (progress) {
-                        out.put(Json.object("TotalSize", unique[1], "DagStats", rows(counts, cids)));
+                        out.put(KuboJson.object("TotalSize", unique[1], "DagStats", rows(counts, cids)));
                     }
                 });
             }
         }
         long sum = counts.stream().mapToLong(count -> count.bytes).sum();
-        Map<String, @Nullable Object> last = Json.object("UniqueBlocks", unique[0], "TotalSize", unique[1]);
+        Map<String, @Nullable Object> last = KuboJson.object("UniqueBlocks", unique[0], "TotalSize", unique[1]);
         if (sum > unique[1]) {
             last.put("SharedSize", sum - unique[1]);
         }
@@ -185,28 +195,30 @@ final class DagCommands {
             throw new KuboException("--local-only implies --offline and cannot be combined with --offline=false;"
                     + " please drop one of them");
         }
-        try (Fetcher blocks = new Fetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
-            Cid root = ContentPath.resolve(call.arg("root"), blocks);
+        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
+            Cid root = PathArgument.resolve(call.arg("root"), blocks);
             blocks.get(root);
-            DagWalk walk = new DagWalk(blocks, new Seen(), false);
-            if (localOnly) {
-                walk.skipMissing(node.blocks()::contains);
-            }
+            VisitedCids visited = new VisitedCids();
+            DagWalker walker = new DagWalker(blocks, cid -> visited.add(cid) && (!localOnly || isLocal(cid)));
             OutputStream out = Reply.bytes(call, "application/vnd.ipld.car", -1);
             try (CarWriter car = new CarWriter(out, List.of(root))) {
                 try {
-                    walk.run(root, (cid, data) -> {
+                    walker.walk(root, (cid, data) -> {
                         if (!localOnly || cid.multihash().code() != Multihash.IDENTITY) {
                             car.write(new Block(cid, data));
                         }
                     });
                 } catch (IOException | RuntimeException failure) {
                     // The error is in a trailer, which curl and browsers do not show.
-                    CarBlocks.markTruncated(out, failure);
+                    car.abort(failure);
                     throw failure;
                 }
             }
         }
+    }
+
+    private boolean isLocal(Cid cid) {
+        return cid.multihash().code() == Multihash.IDENTITY || node.blocks().contains(cid);
     }
 
     private void load(KuboCall call) throws IOException {
@@ -233,12 +245,13 @@ final class DagCommands {
             for (Cid root : pinRoots ? roots : Set.<Cid>of()) {
                 String failure = pinned(root, call);
                 if (!silent) {
-                    out.put(Json.object("Root", Json.object("Cid", link(root), "PinErrorMsg", failure)));
+                    out.put(KuboJson.object("Root", KuboJson.object("Cid", link(root), "PinErrorMsg", failure)));
                 }
             }
         }
         if (call.flag("stats", false) && !silent) {
-            out.put(Json.object("Stats", Json.object("BlockCount", loaded.blocks, "BlockBytesCount", loaded.bytes)));
+            out.put(KuboJson.object(
+                    "Stats", KuboJson.object("BlockCount", loaded.blocks, "BlockBytesCount", loaded.bytes)));
         }
         out.flush();
     }
@@ -246,10 +259,10 @@ final class DagCommands {
     /** Pins what is complete here: an import asks nobody for blocks, as in Kubo. */
     private String pinned(Cid root, KuboCall call) throws IOException {
         try {
-            DagWalk.requireLocal(node, root, true, call.deadline());
-            Node.await(node.connector().pin(Pin.of(root, PinOptions.NONE)), call.deadline());
+            PinCommands.requireLocal(node, root, true, call.deadline());
+            EmbeddedNode.await(node.connector().pin(Pin.of(root, PinOptions.NONE)), call.deadline());
             return "";
-        } catch (ClusterException | KuboException e) {
+        } catch (ClusterException | KuboException | DagWalkException e) {
             return String.valueOf(e.getMessage());
         }
     }

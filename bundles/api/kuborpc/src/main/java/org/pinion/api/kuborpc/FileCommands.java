@@ -14,7 +14,6 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +22,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
@@ -32,17 +35,17 @@ import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
+import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.http.CidText;
 
 /** Files and directories are read. */
 final class FileCommands {
-    static final int MAX_ROWS = 500_000;
-    static final int COPY_BYTES = 64 << 10;
+    private static final int MAX_ROWS = 500_000;
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    FileCommands(Node node) {
+    FileCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -67,12 +70,12 @@ final class FileCommands {
             throw new KuboException("cannot specify negative length");
         }
         List<String> paths = call.args("ipfs-path");
-        try (Fetcher blocks = new Fetcher(node, call)) {
+        try (BlockFetcher blocks = call.blocks(node)) {
             UnixFsReader reader = new UnixFsReader(blocks);
             List<Cid> files = new ArrayList<>();
             long total = 0;
             for (String path : paths) {
-                Cid cid = ContentPath.resolve(path, blocks);
+                Cid cid = PathArgument.resolve(path, blocks);
                 UnixFsStat stat = reader.stat(cid);
                 total += stat.type() == UnixFsType.SYMLINK ? stat.fileBytes() : fileBytes(stat);
                 files.add(cid);
@@ -90,9 +93,9 @@ final class FileCommands {
                     }
                     long part = Math.min(left, size - skip);
                     if (stat.type() == UnixFsType.SYMLINK) {
-                        out.write(symlinkBytes(file, blocks), (int) skip, (int) part);
+                        out.write(reader.symlinkBytes(file), (int) skip, (int) part);
                     } else {
-                        copy(reader, file, skip, part, out);
+                        reader.copy(file, skip, part, out);
                     }
                     left -= part;
                     skip = 0;
@@ -100,13 +103,6 @@ final class FileCommands {
                 out.flush();
             }
         }
-    }
-
-    /** The target of a symbolic link, which need not be UTF-8. */
-    static byte[] symlinkBytes(Cid link, BlockSource blocks) throws IOException {
-        byte[] message = DagPb.decode(blocks.get(link)).data();
-        byte[] target = message == null ? null : UnixFsNode.decode(message).data();
-        return target == null ? new byte[0] : target;
     }
 
     static long fileBytes(UnixFsStat stat) {
@@ -119,25 +115,6 @@ final class FileCommands {
         return stat.fileBytes();
     }
 
-    /** Copies a part of a file; a file that is shorter than it says is a failure. */
-    static void copy(UnixFsReader reader, Cid file, long offset, long length, OutputStream out) throws IOException {
-        if (length <= 0) {
-            return;
-        }
-        byte[] buffer = new byte[COPY_BYTES];
-        long left = length;
-        try (InputStream in = reader.open(file, offset)) {
-            while (left > 0) {
-                int size = in.read(buffer, 0, (int) Math.min(buffer.length, left));
-                if (size < 0) {
-                    throw new KuboException("file " + file + " ends " + left + " bytes too early");
-                }
-                out.write(buffer, 0, size);
-                left -= size;
-            }
-        }
-    }
-
     private void list(KuboCall call) throws IOException {
         boolean stream = call.flag("stream", false);
         boolean children = call.flag("resolve-type", true) || call.flag("size", true);
@@ -145,9 +122,9 @@ final class FileCommands {
         Reply.Values out = Reply.values(call);
         List<Object> objects = new ArrayList<>();
         List<String> texts = call.args("ipfs-path");
-        try (Fetcher blocks = new Fetcher(node, call)) {
+        try (BlockFetcher blocks = call.blocks(node)) {
             UnixFsReader reader = new UnixFsReader(blocks);
-            List<Cid> roots = ContentPath.resolve(texts, blocks);
+            List<Cid> roots = PathArgument.resolve(texts, blocks);
             for (int i = 0; i < roots.size(); i++) {
                 String text = texts.get(i);
                 NavigableMap<String, List<Object>> rows = new TreeMap<>(Utf8Order.INSTANCE);
@@ -155,7 +132,8 @@ final class FileCommands {
                 entries(roots.get(i), reader, blocks, entry -> {
                     Object row = row(reader, entry, children, cids);
                     if (stream) {
-                        out.put(Json.object("Objects", List.of(Json.object("Hash", text, "Links", List.of(row)))));
+                        out.put(KuboJson.object(
+                                "Objects", List.of(KuboJson.object("Hash", text, "Links", List.of(row)))));
                     } else if (++count[0] > MAX_ROWS) {
                         throw new KuboException("more than " + MAX_ROWS + " entries; use stream=true");
                     } else {
@@ -163,7 +141,7 @@ final class FileCommands {
                                 .add(row);
                     }
                 });
-                objects.add(Json.object(
+                objects.add(KuboJson.object(
                         "Hash",
                         text,
                         "Links",
@@ -173,7 +151,7 @@ final class FileCommands {
         if (stream) {
             out.flush();
         } else {
-            Reply.single(call, Json.object("Objects", objects));
+            Reply.single(call, KuboJson.object("Objects", objects));
         }
     }
 
@@ -181,7 +159,7 @@ final class FileCommands {
     private static void entries(Cid cid, UnixFsReader reader, BlockSource blocks, UnixFsReader.EntryVisitor visitor)
             throws IOException {
         if (cid.codec() != Cid.DAG_PB) {
-            for (Cid link : DagWalk.links(cid, blocks.get(cid))) {
+            for (Cid link : DagWalker.links(cid, blocks.get(cid))) {
                 visitor.entry(new DirectoryEntry("", link, 0));
             }
             return;
@@ -219,7 +197,7 @@ final class FileCommands {
                 case RAW, FILE, METADATA -> type = 2;
             }
         }
-        return Json.object(
+        return KuboJson.object(
                 "Name",
                 entry.name(),
                 "Hash",
@@ -236,42 +214,43 @@ final class FileCommands {
                 time);
     }
 
-    private static ContentPath immutable(String text) {
+    /** Resolves the path of a {@code files} command, which must not be in the mutable file system. */
+    private static Cid immutable(String text, BlockSource blocks) throws IOException {
         if (!text.startsWith("/ipfs/")) {
-            throw Absent.files("reading " + text);
+            throw UnsupportedCommands.files("reading " + text);
         }
-        return ContentPath.parse(text);
+        return PathArgument.resolve(text, blocks);
     }
 
     private void filesList(KuboCall call) throws IOException {
         String text = call.anyArgs().isEmpty() ? "/" : call.queryArg("path");
         if (text.equals("/")) {
-            Reply.single(call, Json.object("Entries", null));
+            Reply.single(call, KuboJson.object("Entries", null));
             return;
         }
         boolean whole = call.flag("long", false);
         CidText cids = call.cids();
         List<Object> rows = new ArrayList<>();
-        try (Fetcher blocks = new Fetcher(node, call)) {
+        try (BlockFetcher blocks = call.blocks(node)) {
             UnixFsReader reader = new UnixFsReader(blocks);
-            for (DirectoryEntry entry : reader.list(immutable(text).resolve(blocks), MAX_ROWS)) {
+            for (DirectoryEntry entry : reader.list(immutable(text, blocks), MAX_ROWS)) {
                 Map<String, @Nullable Object> row = row(reader, entry, whole, cids);
                 boolean folder = Integer.valueOf(1).equals(row.get("Type"));
-                rows.add(Json.object(
+                rows.add(KuboJson.object(
                         "Name", entry.name(),
                         "Type", whole && folder ? 1 : 0,
                         "Size", whole ? row.get("Size") : 0,
                         "Hash", whole ? row.get("Hash") : ""));
             }
         }
-        Reply.single(call, Json.object("Entries", rows));
+        Reply.single(call, KuboJson.object("Entries", rows));
     }
 
     private void filesStat(KuboCall call) throws IOException {
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            Cid cid = immutable(call.queryArg("path")).resolve(blocks);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            Cid cid = immutable(call.queryArg("path"), blocks);
             UnixFsStat stat = new UnixFsReader(blocks).stat(cid);
-            Map<String, @Nullable Object> answer = Json.object(
+            Map<String, @Nullable Object> answer = KuboJson.object(
                     "Hash", call.cids().of(cid),
                     "Size", stat.fileBytes(),
                     "CumulativeSize", stat.cumulativeBytes(),
@@ -300,15 +279,15 @@ final class FileCommands {
         if (count < 0) {
             throw new KuboException("cannot specify negative 'count'");
         }
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            Cid cid = immutable(call.queryArg("path")).resolve(blocks);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            Cid cid = immutable(call.queryArg("path"), blocks);
             UnixFsReader reader = new UnixFsReader(blocks);
             long size = fileBytes(reader.stat(cid));
             if (offset > size) {
                 throw new KuboException("offset was past end of file (" + offset + " > " + size + ")");
             }
             try (OutputStream out = Reply.bytes(call, "text/plain", -1)) {
-                copy(reader, cid, offset, Math.min(count, size - offset), out);
+                reader.copy(cid, offset, Math.min(count, size - offset), out);
                 out.flush();
             }
         }

@@ -17,18 +17,21 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.zip.Deflater;
-import org.pinion.ipld.dag.unixfs.DirectoryEntry;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.dag.tar.UnixFsTar;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.multiformats.Cid;
 
 /** {@code get}: files and folders as an archive. */
 final class GetCommand {
-    private static final int MAX_DEPTH = 512;
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    GetCommand(Node node) {
+    GetCommand(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -39,9 +42,9 @@ final class GetCommand {
         if (level < -1 || level > 9) {
             throw new KuboException("compression level must be between 1 and 9");
         }
-        ContentPath path = ContentPath.parse(call.arg("ipfs-path"));
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            Cid cid = path.resolve(blocks);
+        IpfsPath path = PathArgument.parse(call.arg("ipfs-path"));
+        try (BlockFetcher blocks = call.blocks(node)) {
+            Cid cid = PathArgument.follow(path, blocks).target();
             UnixFsReader reader = new UnixFsReader(blocks);
             UnixFsStat stat = reader.stat(cid);
             boolean folder = stat.isDirectory();
@@ -51,62 +54,23 @@ final class GetCommand {
             List<String> names = path.names();
             String name = names.isEmpty() ? path.root().toString() : names.get(names.size() - 1);
             if (!compress || call.flag("archive", false)) {
-                TarPaths.checkRoot(name, cid);
+                UnixFsTar.checkRootName(name, cid);
             }
             long size = folder ? stat.cumulativeBytes() : stat.fileBytes();
             try (OutputStream out = Reply.bytes(call, compress ? "application/gzip" : "application/x-tar", size)) {
                 long now = call.deadline().epochSeconds();
                 if (!compress) {
-                    archive(reader, cid, name, out, now);
+                    UnixFsTar.write(reader, cid, name, out, now);
                     return;
                 }
                 try (GzipOutput zip = new GzipOutput(out, level)) {
                     if (call.flag("archive", false)) {
-                        archive(reader, cid, name, zip, now);
+                        UnixFsTar.write(reader, cid, name, zip, now);
                     } else {
-                        FileCommands.copy(reader, cid, 0, FileCommands.fileBytes(stat), zip);
+                        reader.copy(cid, 0, FileCommands.fileBytes(stat), zip);
                     }
                     zip.finish();
                 }
-            }
-        }
-    }
-
-    /**
-     * Writes a file, or a folder and everything below it, as a tar archive.
-     *
-     * @param now seconds since 1970, for entries without a time
-     */
-    static void archive(UnixFsReader reader, Cid cid, String name, OutputStream out, long now) throws IOException {
-        try (Tar tar = new Tar(out, now)) {
-            tree(reader, cid, name, new Archive(tar, new TarPaths(name)), 0);
-            tar.finish();
-        }
-    }
-
-    private record Archive(Tar tar, TarPaths paths) {}
-
-    private static void tree(UnixFsReader reader, Cid cid, String name, Archive archive, int depth) throws IOException {
-        Tar tar = archive.tar();
-        if (depth > MAX_DEPTH) {
-            throw new KuboException("directory " + name + " is deeper than " + MAX_DEPTH + " levels");
-        }
-        UnixFsStat stat = reader.stat(cid);
-        switch (stat.type()) {
-            case DIRECTORY, HAMT_SHARD -> {
-                tar.directory(name, stat);
-                for (DirectoryEntry entry : reader.list(cid, FileCommands.MAX_ROWS)) {
-                    tree(reader, entry.cid(), archive.paths().resolve(name, entry.name()), archive, depth + 1);
-                }
-            }
-            case SYMLINK -> {
-                tar.link(name, reader.symlinkTarget(cid), stat);
-                archive.paths().addLink(name);
-            }
-            case RAW, FILE, METADATA -> {
-                tar.file(name, stat.fileBytes(), stat);
-                FileCommands.copy(reader, cid, 0, stat.fileBytes(), tar.content());
-                tar.endFile(stat.fileBytes());
             }
         }
     }

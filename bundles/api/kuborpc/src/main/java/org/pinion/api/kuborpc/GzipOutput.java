@@ -22,9 +22,11 @@ import java.util.zip.GZIPOutputStream;
  * makes the output of a failed copy look complete. For one thread.
  */
 final class GzipOutput extends GZIPOutputStream {
+    private static final int BUFFER_BYTES = 64 << 10;
+
     /** @param level as for {@link java.util.zip.Deflater#setLevel} */
     GzipOutput(OutputStream out, int level) throws IOException {
-        super(out, FileCommands.COPY_BYTES);
+        super(out, BUFFER_BYTES);
         def.setLevel(level);
     }
 

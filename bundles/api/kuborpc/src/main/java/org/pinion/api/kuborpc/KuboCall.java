@@ -16,15 +16,18 @@ package org.pinion.api.kuborpc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.CidText;
@@ -71,7 +74,7 @@ final class KuboCall {
     private final TextEncoding.@Nullable Encoder textEncoder;
     private final List<String> given;
     private final List<String> query;
-    private final Deadline deadline;
+    private final RequestDeadline deadline;
 
     /** @param given what stands before the arguments of the query: {@code /api/v0/cat/<cid>} is one more way to say it */
     KuboCall(Exchange exchange, String command, List<String> given, Executors executors) {
@@ -84,7 +87,7 @@ final class KuboCall {
         this.given = given;
         this.query = Stream.concat(given.stream(), exchange.request().query().getOrDefault("arg", List.of()).stream())
                 .toList();
-        this.deadline = Deadline.of(option("timeout", ""), executors).endingWith(exchange);
+        this.deadline = deadline(option("timeout", ""), executors).endingWith(exchange);
     }
 
     Exchange exchange() {
@@ -105,12 +108,27 @@ final class KuboCall {
     /** One result of the command, in the encoding that the client asked for. */
     byte[] encode(@Nullable Object result) {
         return textEncoder == null
-                ? Json.line(result)
+                ? KuboJson.line(result)
                 : textEncoder.encode(this, new ResultView(result)).getBytes(StandardCharsets.UTF_8);
     }
 
-    Deadline deadline() {
+    RequestDeadline deadline() {
         return deadline;
+    }
+
+    private static RequestDeadline deadline(String timeout, Executors executors) {
+        try {
+            return timeout.isEmpty()
+                    ? RequestDeadline.unlimited(executors)
+                    : RequestDeadline.after(GoDuration.parse(timeout), executors);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("timeout: " + e.getMessage());
+        }
+    }
+
+    /** The node's blocks, within this call's deadline and as its option {@code offline} says. */
+    BlockFetcher blocks(EmbeddedNode node) {
+        return new BlockFetcher(node, deadline, flag("offline", false));
     }
 
     /** What is asked for in the query and then in the body, which is the client's standard input; never empty. */
@@ -164,11 +182,11 @@ final class KuboCall {
     }
 
     /** The same for what a path leads to: as the path writes its CID, when nothing else is asked for. */
-    CidText cids(ContentPath path) {
+    CidText cids(IpfsPath path) {
         if (path.root().version() == 0 || !option("cid-base", "").isEmpty()) {
             return cids();
         }
-        return new CidText(path.multibase(), true);
+        return new CidText(path.rootText().charAt(0), true);
     }
 
     boolean has(String name) {
@@ -226,7 +244,7 @@ final class KuboCall {
             throw new UsageException("file argument '" + argument + "' is required");
         }
         // Reading an upload detects a disconnect, and a second reader of the socket would compete with it.
-        deadline.unwatched = null;
+        deadline.stopWatching();
         return new MultipartReader(
                 exchange.body(), exchange.request().header("content-type").orElse(""));
     }
@@ -239,103 +257,5 @@ final class KuboCall {
                     + " other peers");
         }
         return bytes;
-    }
-
-    /** Until when the client waits: until its timeout, or until it disconnects. */
-    static final class Deadline {
-        private static final Duration LONGEST = Duration.ofDays(365);
-        /** How often a waiting request checks for its client. Shorter requests never pay for watching the socket. */
-        private static final long CLIENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
-
-        private final Executors executors;
-        private final boolean given;
-        /** How long each step may take; 0 when only the end counts. */
-        private final long stepNanos;
-
-        private long endNanos;
-        private @Nullable Exchange unwatched;
-        private long watchFromNanos;
-        private final CountDownLatch abandoned = new CountDownLatch(1);
-
-        private Deadline(Executors executors, long endNanos, boolean given, long stepNanos) {
-            this.executors = executors;
-            this.endNanos = endNanos;
-            this.given = given;
-            this.stepNanos = stepNanos;
-        }
-
-        static Deadline of(String text, Executors executors) {
-            Duration time = LONGEST;
-            if (!text.isEmpty()) {
-                try {
-                    time = GoDuration.parse(text);
-                } catch (IllegalArgumentException e) {
-                    throw new UsageException("timeout: " + e.getMessage());
-                }
-            }
-            long nanos = time.compareTo(LONGEST) > 0 ? LONGEST.toNanos() : time.toNanos();
-            return new Deadline(executors, executors.nanoTime() + nanos, !text.isEmpty(), 0);
-        }
-
-        /** One that begins anew with each step. */
-        static Deadline each(Duration time, Executors executors) {
-            return new Deadline(executors, executors.nanoTime() + time.toNanos(), true, time.toNanos());
-        }
-
-        /** Makes this deadline expire when the client of an exchange disconnects or the server stops. */
-        Deadline endingWith(Exchange exchange) {
-            unwatched = exchange;
-            watchFromNanos = executors.nanoTime() + CLIENT_CHECK_NANOS;
-            return this;
-        }
-
-        /** Another step begins. */
-        void step() {
-            if (stepNanos > 0) {
-                endNanos = executors.nanoTime() + stepNanos;
-            }
-        }
-
-        /** Nanoseconds that are left; fails when there are none. */
-        long left() {
-            long now = executors.nanoTime();
-            Exchange exchange = unwatched;
-            if (exchange != null && now - watchFromNanos >= 0) {
-                unwatched = null;
-                exchange.onStop(abandoned::countDown);
-            }
-            if (abandoned.getCount() == 0) {
-                throw KuboException.cancelled();
-            }
-            long left = endNanos - now;
-            if (given && left <= 0) {
-                throw KuboException.tooLate();
-            }
-            return left;
-        }
-
-        /** Nanoseconds for which a caller may block before it asks again; fails like {@link #left}. */
-        long nextWaitNanos() {
-            return Math.min(left(), CLIENT_CHECK_NANOS);
-        }
-
-        /** Blocks for a time; fails like {@link #left} as soon as the client no longer waits. */
-        void pause(Duration time) throws InterruptedException {
-            long end = now() + (time.compareTo(LONGEST) > 0 ? LONGEST : time).toNanos();
-            for (long rest = end - now(); rest > 0; rest = end - now()) {
-                if (abandoned.await(Math.min(rest, nextWaitNanos()), TimeUnit.NANOSECONDS)) {
-                    throw KuboException.cancelled();
-                }
-            }
-        }
-
-        long now() {
-            return executors.nanoTime();
-        }
-
-        /** The time of day in seconds since 1970. */
-        long epochSeconds() {
-            return executors.clock().instant().getEpochSecond();
-        }
     }
 }

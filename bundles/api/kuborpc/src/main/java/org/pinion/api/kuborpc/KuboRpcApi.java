@@ -21,14 +21,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.common.ClientGoneException;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.Exchanges;
+import org.pinion.api.common.KuboException;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
+import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.SectionValues;
@@ -60,30 +65,34 @@ public final class KuboRpcApi implements HttpApi {
     private static final List<String> EXPOSED = List.of("X-Stream-Output", "X-Chunked-Output", "X-Content-Length");
     private static final int MAX_RUNNING = 64;
     private static final int MAX_WAITING = 256;
+    private static final String BUSY = MAX_RUNNING + " commands run already and " + MAX_WAITING + " wait";
     private static final int SKIP_BYTES = 16 << 10;
     private static final int MAX_SKIPPED_BYTES = 64 << 20;
 
     private final HttpSettings settings;
     private final Access access;
     private final Executors executors;
+    private final EmbeddedNode node;
     private final Workers workers;
     private final Map<String, Command> commands = new TreeMap<>();
 
     /** Checks the section. */
     @Activate
     public KuboRpcApi(
+            BundleContext context,
             Map<String, Object> section,
             @Reference HttpSettingsReader reader,
-            @Reference Node node,
             @Reference Executors executors) {
         settings = settings(section, reader);
         access = new Access(settings);
+        String profile = profile(section);
         this.executors = executors;
+        node = new EmbeddedNode(context);
         workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
         Map<String, Command> available = new TreeMap<>();
         Stream.of(
                         new NodeCommands(node, section, available).commands(),
-                        new AddCommand(node, profile(section)).commands(),
+                        new AddCommand(node, profile).commands(),
                         new FileCommands(node).commands(),
                         new BlockCommands(node).commands(),
                         new DagCommands(node).commands(),
@@ -95,13 +104,14 @@ public final class KuboRpcApi implements HttpApi {
                         new BandwidthCommand(node).commands())
                 .flatMap(List::stream)
                 .forEach(command -> available.put(command.name(), command));
-        Absent.commands().forEach(command -> commands.put(command.name(), command));
+        UnsupportedCommands.commands().forEach(command -> commands.put(command.name(), command));
         commands.putAll(available);
     }
 
     /** Ends what runs. */
     @Deactivate
     void close() {
+        node.close();
         workers.close();
     }
 
@@ -164,7 +174,7 @@ public final class KuboRpcApi implements HttpApi {
     public void fail(Exchange exchange, int status, String message) {
         try {
             if (status == 404) {
-                Reply.plain(exchange, 404, "404 page not found");
+                Exchanges.sendText(exchange, 404, "404 page not found");
             } else {
                 Reply.error(exchange, status, message);
             }
@@ -177,7 +187,7 @@ public final class KuboRpcApi implements HttpApi {
         String path = exchange.request().variable("command");
         String name = path.startsWith("api/v0/") ? path.substring("api/v0/".length()) : "";
         if (name.isEmpty()) {
-            Reply.plain(exchange, 404, "404 page not found");
+            Exchanges.sendText(exchange, 404, "404 page not found");
         } else if (access.refuses(exchange)) {
             LOG.debug("refused {} {}", exchange.request().method(), path);
         } else {
@@ -190,27 +200,13 @@ public final class KuboRpcApi implements HttpApi {
             if (above != null && slash < name.length() - 1) {
                 return start(exchange, above, List.of(name.substring(slash + 1)));
             }
-            Reply.plain(exchange, 404, "404 page not found");
+            Exchanges.sendText(exchange, 404, "404 page not found");
         }
         return CompletableFuture.completedFuture(null);
     }
 
     private CompletionStage<Void> start(Exchange exchange, Command command, List<String> given) {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        try {
-            workers.execute(() -> {
-                try {
-                    answer(exchange, command, given);
-                    end.complete(null);
-                } catch (RuntimeException | IOException | Error failure) {
-                    end.completeExceptionally(failure);
-                }
-            });
-        } catch (RejectedExecutionException full) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, MAX_RUNNING + " commands run already and " + MAX_WAITING + " wait", full);
-        }
-        return end;
+        return Exchanges.submit(workers, BUSY, () -> answer(exchange, command, given));
     }
 
     private void answer(Exchange exchange, Command command, List<String> given) throws IOException {
@@ -220,11 +216,11 @@ public final class KuboRpcApi implements HttpApi {
             if (exchange.isCommitted()) {
                 Reply.error(exchange, 400, String.valueOf(e.getMessage()));
             } else {
-                Reply.plain(exchange, 400, String.valueOf(e.getMessage()));
+                Exchanges.sendText(exchange, 400, String.valueOf(e.getMessage()));
             }
             skipBody(exchange);
-        } catch (Reply.ClientGoneException e) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e.transport());
+        } catch (ClientGoneException e) {
+            throw e.toClusterException();
         } catch (ClusterException e) {
             int status = e.code() == ErrorCode.NOT_SUPPORTED || e.code() == ErrorCode.UNAVAILABLE
                     ? e.code().httpStatus()
@@ -241,6 +237,7 @@ public final class KuboRpcApi implements HttpApi {
     private static void failed(Exchange exchange, Command command, int status, Exception failure) throws IOException {
         LOG.debug("{} {}", command.name(), exchange.request().rawTarget(), failure);
         if (!(failure instanceof KuboException
+                || failure instanceof DagWalkException
                 || failure instanceof ClusterException
                 || failure instanceof IOException)) {
             LOG.warn("{} failed: {}", command.name(), failure.toString());

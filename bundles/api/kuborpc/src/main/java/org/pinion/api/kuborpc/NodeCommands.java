@@ -22,6 +22,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.RepoStat;
@@ -44,11 +47,11 @@ final class NodeCommands {
             "/ipfs/id/push/1.0.0",
             "/ipfs/ping/1.0.0");
 
-    private final Node node;
+    private final EmbeddedNode node;
     private final Map<String, Object> section;
     private final Map<String, Command> all;
 
-    NodeCommands(Node node, Map<String, Object> section, Map<String, Command> all) {
+    NodeCommands(EmbeddedNode node, Map<String, Object> section, Map<String, Command> all) {
         this.node = node;
         this.section = section;
         this.all = all;
@@ -68,7 +71,7 @@ final class NodeCommands {
                 + System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
         Reply.single(
                 call,
-                Json.object(
+                KuboJson.object(
                         "Version", KUBO_VERSION,
                         "Commit", Versions.AGENT,
                         "Repo", REPO_VERSION,
@@ -77,7 +80,7 @@ final class NodeCommands {
     }
 
     private void id(KuboCall call) throws IOException {
-        IpfsId own = Node.await(node.connector().id(), call.deadline());
+        IpfsId own = EmbeddedNode.await(node.connector().id(), call.deadline());
         PeerId id = own.id();
         for (String asked : call.anyArgs()) {
             if (id == null || !asked.equals(id.toString())) {
@@ -91,7 +94,7 @@ final class NodeCommands {
                         .orElse("");
         Reply.single(
                 call,
-                Json.object(
+                KuboJson.object(
                         "ID",
                         String.valueOf(id),
                         "PublicKey",
@@ -133,8 +136,8 @@ final class NodeCommands {
             List<Object> subcommands = new ArrayList<>();
             below.forEach((key, branch) -> subcommands.add(branch.json(key)));
             List<Object> shown = new ArrayList<>();
-            options.forEach(option -> shown.add(Json.object("Names", List.of(option))));
-            return Json.object("Name", name, "Subcommands", subcommands, "Options", shown);
+            options.forEach(option -> shown.add(KuboJson.object("Names", List.of(option))));
+            return KuboJson.object("Name", name, "Subcommands", subcommands, "Options", shown);
         }
     }
 
@@ -143,24 +146,24 @@ final class NodeCommands {
     }
 
     private Map<String, @Nullable Object> settings(KuboCall call) {
-        IpfsId own = Node.await(node.connector().id(), call.deadline());
-        RepoStat stat = Node.await(node.repo().stat(), call.deadline());
+        IpfsId own = EmbeddedNode.await(node.connector().id(), call.deadline());
+        RepoStat stat = EmbeddedNode.await(node.repo().stat(), call.deadline());
         List<String> api = SectionValues.of(section).texts("listen_multiaddress");
-        return Json.object(
+        return KuboJson.object(
                 "Addresses",
-                Json.object(
+                KuboJson.object(
                         "API",
                         api.size() == 1 ? api.get(0) : api,
                         "Swarm",
                         texts(node.network().listenAddresses())),
                 "Datastore",
-                Json.object("StorageMax", stat.storageMaxBytes() + "B"),
+                KuboJson.object("StorageMax", stat.storageMaxBytes() + "B"),
                 "Experimental",
-                Json.object("FilestoreEnabled", false, "UrlstoreEnabled", false),
+                KuboJson.object("FilestoreEnabled", false, "UrlstoreEnabled", false),
                 "Identity",
-                Json.object("PeerID", String.valueOf(own.id())),
+                KuboJson.object("PeerID", String.valueOf(own.id())),
                 "Routing",
-                Json.object(
+                KuboJson.object(
                         "Type", node.network().routing().map(NodeRouting::type).orElse("none")));
     }
 
@@ -171,7 +174,7 @@ final class NodeCommands {
             throw new KuboException("cannot show or change private key through API");
         }
         if (args.size() > 1) {
-            throw Absent.program("changing " + key);
+            throw UnsupportedCommands.program("changing " + key);
         }
         Object value = settings(call);
         for (String name : key.split("\\.")) {
@@ -181,6 +184,6 @@ final class NodeCommands {
                 throw new KuboException("failed to get config value: \"" + key + " not found\"");
             }
         }
-        Reply.single(call, Json.object("Key", key, "Value", value));
+        Reply.single(call, KuboJson.object("Key", key, "Value", value));
     }
 }

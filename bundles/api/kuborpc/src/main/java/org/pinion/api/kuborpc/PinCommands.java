@@ -24,6 +24,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.walk.DagWalkException;
+import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
@@ -39,9 +47,9 @@ final class PinCommands {
     private static final long PROGRESS_NANOS = 500_000_000;
     private static final int MAX_NAME_BYTES = 255;
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    PinCommands(Node node) {
+    PinCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -74,8 +82,8 @@ final class PinCommands {
     }
 
     /** How the node holds a CID, looked up in one way. */
-    static IpfsPinStatus status(Node node, Cid cid, boolean recursive, KuboCall call) {
-        return Node.await(node.connector().pinStatus(pin(cid, recursive)), call.deadline());
+    static IpfsPinStatus status(EmbeddedNode node, Cid cid, boolean recursive, KuboCall call) {
+        return EmbeddedNode.await(node.connector().pinStatus(pin(cid, recursive)), call.deadline());
     }
 
     /** Refuses a name that is too long for a pin. */
@@ -93,8 +101,8 @@ final class PinCommands {
         CidText cids = call.cids();
         Progress out = new Progress(call, call.flag("progress", false));
         List<String> pinned = new ArrayList<>();
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            List<Cid> roots = ContentPath.resolve(call.args("ipfs-path"), blocks);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            List<Cid> roots = PathArgument.resolve(call.args("ipfs-path"), blocks);
             for (Cid root : roots) {
                 checkOffline(root, recursive, call);
             }
@@ -110,7 +118,7 @@ final class PinCommands {
                 pinned.add(cids.of(root));
             }
         }
-        out.end(Json.object("Pins", pinned));
+        out.end(KuboJson.object("Pins", pinned));
     }
 
     /** With {@code offline=true}, refuses a pin whose blocks are not all here, because pinning would wait for them. */
@@ -119,9 +127,24 @@ final class PinCommands {
             return;
         }
         try {
-            DagWalk.requireLocal(node, root, recursive, call.deadline());
-        } catch (KuboException e) {
+            requireLocal(node, root, recursive, call.deadline());
+        } catch (KuboException | DagWalkException e) {
             throw new KuboException("pin: " + e.getMessage(), e);
+        }
+    }
+
+    /** Fails unless the node stores a block and, if {@code recursive}, every block below it. Asks no other node. */
+    static void requireLocal(EmbeddedNode node, Cid root, boolean recursive, RequestDeadline deadline)
+            throws IOException {
+        try (BlockFetcher blocks = new BlockFetcher(node, deadline, true)) {
+            // A raw block has no links, so it need not be read.
+            BlockSource local =
+                    cid -> cid.codec() == Cid.RAW && node.blocks().contains(cid) ? new byte[0] : blocks.get(cid);
+            if (recursive) {
+                new DagWalker(local).walk(root, (cid, data) -> deadline.left());
+            } else {
+                local.get(root);
+            }
         }
     }
 
@@ -161,7 +184,7 @@ final class PinCommands {
                 if (wanted) {
                     report(work);
                 }
-                Node.await(work, call.deadline());
+                EmbeddedNode.await(work, call.deadline());
             } finally {
                 work.cancel(false);
             }
@@ -181,7 +204,7 @@ final class PinCommands {
                 } catch (TimeoutException notYet) {
                     long blocks = node.network().traffic().blocksReceived() - before;
                     long bytes = node.network().traffic().bytesReceived() - bytesBefore;
-                    out.now(blocks <= 0 ? Json.object() : Json.object("Progress", blocks, "Bytes", bytes));
+                    out.now(blocks <= 0 ? KuboJson.object() : KuboJson.object("Progress", blocks, "Bytes", bytes));
                 }
             }
         }
@@ -199,8 +222,8 @@ final class PinCommands {
         boolean recursive = call.flag("recursive", true);
         CidText cids = call.cids();
         List<Cid> roots;
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            roots = ContentPath.resolve(call.args("ipfs-path"), blocks);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            roots = PathArgument.resolve(call.args("ipfs-path"), blocks);
         }
         for (Cid root : roots) {
             boolean whole = recorded(root, true, call) == IpfsPinStatus.RECURSIVE;
@@ -213,9 +236,9 @@ final class PinCommands {
             }
         }
         for (Cid root : new LinkedHashSet<>(roots)) {
-            Node.await(node.connector().unpin(root), call.deadline());
+            EmbeddedNode.await(node.connector().unpin(root), call.deadline());
         }
-        Reply.single(call, Json.object("Pins", roots.stream().map(cids::of).toList()));
+        Reply.single(call, KuboJson.object("Pins", roots.stream().map(cids::of).toList()));
     }
 
     private void update(KuboCall call) throws IOException {
@@ -224,9 +247,9 @@ final class PinCommands {
             throw new UsageException("argument \"to-path\" is required");
         }
         CidText cids = call.cids();
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            Cid from = ContentPath.resolve(args.get(0), blocks);
-            Cid to = ContentPath.resolve(args.get(1), blocks);
+        try (BlockFetcher blocks = call.blocks(node)) {
+            Cid from = PathArgument.resolve(args.get(0), blocks);
+            Cid to = PathArgument.resolve(args.get(1), blocks);
             if (recorded(from, true, call) != IpfsPinStatus.RECURSIVE) {
                 throw new KuboException("'from' cid was not recursively pinned already");
             }
@@ -237,16 +260,16 @@ final class PinCommands {
                 checkOffline(to, true, call);
                 CompletableFuture<Void> pinning = node.connector().pin(pin(to, true));
                 try {
-                    Node.await(pinning, call.deadline());
+                    EmbeddedNode.await(pinning, call.deadline());
                 } finally {
                     pinning.cancel(false);
                 }
                 node.pins().namePin(to, node.pins().pinName(from));
                 if (call.flag("unpin", true)) {
-                    Node.await(node.connector().unpin(from), call.deadline());
+                    EmbeddedNode.await(node.connector().unpin(from), call.deadline());
                 }
             }
-            Reply.single(call, Json.object("Pins", List.of(cids.of(from), cids.of(to))));
+            Reply.single(call, KuboJson.object("Pins", List.of(cids.of(from), cids.of(to))));
         }
     }
 }

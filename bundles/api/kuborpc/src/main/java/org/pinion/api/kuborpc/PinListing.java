@@ -21,6 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
+import org.pinion.ipld.dag.walk.DagWalker;
+import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.CidText;
@@ -29,9 +35,9 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** {@code pin/ls}: the node's own pins. */
 final class PinListing {
-    private final Node node;
+    private final EmbeddedNode node;
 
-    PinListing(Node node) {
+    PinListing(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -46,8 +52,8 @@ final class PinListing {
             listAll(type, call, out);
         } else {
             List<Cid> wanted;
-            try (Fetcher blocks = new Fetcher(node, call)) {
-                wanted = ContentPath.resolve(call.anyArgs(), blocks);
+            try (BlockFetcher blocks = call.blocks(node)) {
+                wanted = PathArgument.resolve(call.anyArgs(), blocks);
             }
             List<String> types = new ArrayList<>();
             for (int i = 0; i < wanted.size(); i++) {
@@ -91,11 +97,11 @@ final class PinListing {
             if (stream) {
                 values.put(
                         name.isEmpty()
-                                ? Json.object("Cid", cids.of(cid), "Type", type)
-                                : Json.object("Cid", cids.of(cid), "Name", name, "Type", type));
+                                ? KuboJson.object("Cid", cids.of(cid), "Type", type)
+                                : KuboJson.object("Cid", cids.of(cid), "Name", name, "Type", type));
                 return;
             }
-            keys.put(cids.of(cid), Json.object("Type", type, "Name", name));
+            keys.put(cids.of(cid), KuboJson.object("Type", type, "Name", name));
             if (keys.size() > MAX_ROWS) {
                 throw new KuboException("there are more than " + MAX_ROWS + " pins; use stream=true");
             }
@@ -105,7 +111,7 @@ final class PinListing {
             if (stream) {
                 values.flush();
             } else {
-                Reply.single(call, keys.isEmpty() ? Json.object() : Json.object("Keys", keys));
+                Reply.single(call, keys.isEmpty() ? KuboJson.object() : KuboJson.object("Keys", keys));
             }
         }
     }
@@ -124,14 +130,14 @@ final class PinListing {
 
     /** What is below recursive pins and no pin itself. */
     private void indirect(KuboCall call, Listing out) throws IOException {
-        Seen roots = new Seen();
+        VisitedCids roots = new VisitedCids();
         forEach(IpfsPinStatus.RECURSIVE, roots::add);
         forEach(IpfsPinStatus.DIRECT, roots::add);
-        try (Fetcher blocks = new Fetcher(node, call.deadline(), true)) {
-            DagWalk walk = new DagWalk(blocks, new Seen(), false);
+        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), true)) {
+            DagWalker walker = new DagWalker(blocks);
             forEach(
                     IpfsPinStatus.RECURSIVE,
-                    root -> walk.run(root, (cid, data) -> {
+                    root -> walker.walk(root, (cid, data) -> {
                         if (!roots.contains(cid)) {
                             out.row(cid, "indirect");
                         }
@@ -149,7 +155,7 @@ final class PinListing {
     }
 
     /** Visits the roots that are pinned in that way. */
-    static void forEach(Node node, IpfsPinStatus kind, RootVisitor visitor) throws IOException {
+    static void forEach(EmbeddedNode node, IpfsPinStatus kind, RootVisitor visitor) throws IOException {
         try (Cursor<IpfsPin> pins = node.connector().pins(EnumSet.of(kind))) {
             for (IpfsPin pin = pins.next(); pin != null; pin = pins.next()) {
                 visitor.root(pin.cid());
@@ -176,13 +182,13 @@ final class PinListing {
 
     /** A recursive pin above a block, or an empty text. */
     private String holder(Cid wanted, KuboCall call) throws IOException {
-        Seen seen = new Seen();
-        try (Fetcher blocks = new Fetcher(node, call.deadline(), true);
+        VisitedCids seen = new VisitedCids();
+        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), true);
                 Cursor<IpfsPin> pins = node.connector().pins(EnumSet.of(IpfsPinStatus.RECURSIVE))) {
-            DagWalk walk = new DagWalk(blocks, seen, false);
+            DagWalker walker = new DagWalker(blocks, seen::add);
             for (IpfsPin pin = pins.next(); pin != null; pin = pins.next()) {
                 if (!pin.cid().equals(wanted)) {
-                    walk.run(pin.cid(), (cid, data) -> call.deadline().left());
+                    walker.walk(pin.cid(), (cid, data) -> call.deadline().left());
                     if (seen.contains(wanted)) {
                         return call.cids().of(pin.cid());
                     }

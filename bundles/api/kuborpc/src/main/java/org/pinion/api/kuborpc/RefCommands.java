@@ -14,23 +14,29 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.dag.unixfs.ResolvedPath;
+import org.pinion.ipld.dag.walk.DagTraversal;
+import org.pinion.ipld.dag.walk.DagWalker;
+import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.CidText;
 
 /** Links of blocks. */
 final class RefCommands {
-    private final Node node;
+    private final EmbeddedNode node;
 
-    RefCommands(Node node) {
+    RefCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -43,12 +49,14 @@ final class RefCommands {
     }
 
     private void resolve(KuboCall call) throws IOException {
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            ContentPath path = ContentPath.parse(call.arg("name"));
-            ContentPath.End end = path.end(blocks);
-            String rest = end.rest().isEmpty() ? "" : "/" + String.join("/", end.rest());
+        try (BlockFetcher blocks = call.blocks(node)) {
+            IpfsPath path = PathArgument.parse(call.arg("name"));
+            ResolvedPath end = PathArgument.follow(path, blocks);
+            String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
             Reply.single(
-                    call, Json.object("Path", path.namespace() + call.cids(path).of(end.block()) + rest));
+                    call,
+                    KuboJson.object(
+                            "Path", path.namespace().prefix() + call.cids(path).of(end.target()) + rest));
         }
     }
 
@@ -58,13 +66,14 @@ final class RefCommands {
         try (Cursor<Cid> all = node.blocks().list()) {
             for (Cid cid = all.next(); cid != null; cid = all.next()) {
                 call.deadline().left();
-                out.put(Json.object("Ref", cids.of(cid), "Err", ""));
+                out.put(KuboJson.object("Ref", cids.of(cid), "Err", ""));
             }
         }
         out.flush();
     }
 
-    private record Edge(Cid from, Cid to, String name) {}
+    /** A link to the block {@code cid}, which is {@code level} levels below the root. */
+    private record Edge(Cid from, Cid cid, String name, int level) implements DagTraversal.Link {}
 
     private void refs(KuboCall call) throws IOException {
         boolean recursive = call.flag("recursive", false);
@@ -78,10 +87,10 @@ final class RefCommands {
             format = "<src> -> <dst>";
         }
         boolean unique = call.flag("unique", false);
-        Seen seen = new Seen();
+        VisitedCids seen = new VisitedCids();
         Reply.Values out = Reply.values(call);
-        try (Fetcher blocks = new Fetcher(node, call)) {
-            for (Cid root : ContentPath.resolve(call.args("ipfs-path"), blocks)) {
+        try (BlockFetcher blocks = call.blocks(node)) {
+            for (Cid root : PathArgument.resolve(call.args("ipfs-path"), blocks)) {
                 walk(root, new Shown(depth, format, call.cids()), unique ? seen : null, blocks, out);
             }
         }
@@ -92,59 +101,48 @@ final class RefCommands {
     private record Shown(int depth, String format, CidText cids) {
         String text(Edge edge) {
             return format.replace("<src>", cids.of(edge.from()))
-                    .replace("<dst>", cids.of(edge.to()))
+                    .replace("<dst>", cids.of(edge.cid()))
                     .replace("<linkname>", edge.name());
         }
     }
 
-    private static void walk(Cid root, Shown shown, @Nullable Seen seen, Fetcher blocks, Reply.Values out)
+    private static void walk(Cid root, Shown shown, @Nullable VisitedCids seen, BlockFetcher blocks, Reply.Values out)
             throws IOException {
-        Deque<Iterator<Edge>> above = new ArrayDeque<>();
-        List<Edge> first = shown.depth() > 0 ? edges(root, blocks.get(root)) : List.of();
-        above.push(first.iterator());
-        long pending = first.size();
-        while (!above.isEmpty()) {
-            Iterator<Edge> links = above.peek();
-            if (!links.hasNext()) {
-                above.pop();
-                continue;
-            }
-            Edge edge = links.next();
-            pending--;
-            boolean isNew = seen == null || seen.add(edge.to());
+        if (shown.depth() == 0) {
+            return;
+        }
+        DagTraversal<Edge> traversal = DagTraversal.inMemory();
+        traversal.enter(new Edge(root, root, "", 0), edges(root, blocks.get(root), 1));
+        for (Edge edge = traversal.next(); edge != null; edge = traversal.next()) {
+            boolean isNew = seen == null || seen.add(edge.cid());
             if (isNew) {
-                out.put(Json.object("Ref", shown.text(edge), "Err", ""));
+                out.put(KuboJson.object("Ref", shown.text(edge), "Err", ""));
             }
-            boolean descends = above.size() < shown.depth();
+            boolean descends = edge.level() < shown.depth();
             if (descends && seen != null) {
                 // The limit may have cut off what is below a block that was first seen further down.
                 boolean limited =
-                        shown.depth() != Integer.MAX_VALUE && edge.to().codec() != Cid.RAW;
-                descends = limited ? seen.isShallowest(edge.to(), above.size()) : isNew;
+                        shown.depth() != Integer.MAX_VALUE && edge.cid().codec() != Cid.RAW;
+                descends = limited ? seen.isShallowest(edge.cid(), edge.level()) : isNew;
             }
             if (descends) {
-                List<Edge> below = edges(edge.to(), blocks.get(edge.to()));
-                if (!below.isEmpty()) {
-                    pending += below.size();
-                    DagWalk.checkLimits(edge.to(), above.size() + 1, pending);
-                    above.push(below.iterator());
-                }
+                traversal.enter(edge, edges(edge.cid(), blocks.get(edge.cid()), edge.level() + 1));
             }
         }
     }
 
-    private static List<Edge> edges(Cid cid, byte[] data) {
+    private static List<Edge> edges(Cid cid, byte[] data, int level) {
         List<Edge> edges = new ArrayList<>();
         if (cid.codec() == Cid.DAG_PB) {
             try {
                 for (PbLink link : DagPb.decode(data).links()) {
-                    edges.add(new Edge(cid, link.cid(), link.name()));
+                    edges.add(new Edge(cid, link.cid(), link.name(), level));
                 }
             } catch (IllegalArgumentException e) {
                 throw new KuboException("block " + cid + ": " + e.getMessage(), e);
             }
         } else {
-            DagWalk.links(cid, data).forEach(link -> edges.add(new Edge(cid, link, "")));
+            DagWalker.links(cid, data).forEach(link -> edges.add(new Edge(cid, link, "", level)));
         }
         return edges;
     }

@@ -18,10 +18,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.ClusterException;
+import org.pinion.api.common.Exchanges;
+import org.pinion.api.common.KuboJson;
 import org.pinion.spi.http.Exchange;
 
 /** Answers as Kubo gives them: one value, a stream of values, or bytes. Writes wait for the socket. For one thread. */
@@ -38,7 +37,7 @@ final class Reply {
         Exchange exchange = call.exchange();
         byte[] encoded = call.encode(value);
         exchange.header("Content-Type", call.resultType()).announceTrailer(STREAM_ERROR);
-        await(exchange.write(ByteBuffer.wrap(encoded)));
+        Exchanges.await(exchange.write(ByteBuffer.wrap(encoded)));
     }
 
     /** A stream of results. The head is sent with the first. */
@@ -71,47 +70,9 @@ final class Reply {
         exchange.status(status).header("Content-Type", text ? "text/plain" : "application/json");
         byte[] line = text
                 ? message.getBytes(StandardCharsets.UTF_8)
-                : Json.line(Json.object("Message", message, "Code", 0, "Type", "error"));
+                : KuboJson.line(KuboJson.object("Message", message, "Code", 0, "Type", "error"));
         exchange.header("Content-Length", Integer.toString(line.length));
-        await(exchange.write(ByteBuffer.wrap(line)));
-    }
-
-    /** A refusal in plain text. */
-    static void plain(Exchange exchange, int status, String message) throws IOException {
-        byte[] text = (message + "\n").getBytes(StandardCharsets.UTF_8);
-        exchange.status(status)
-                .header("Content-Type", "text/plain; charset=utf-8")
-                .header("X-Content-Type-Options", "nosniff")
-                .header("Content-Length", Integer.toString(text.length));
-        await(exchange.write(ByteBuffer.wrap(text)));
-    }
-
-    /** Waits for a write. */
-    static void await(CompletionStage<Void> write) throws IOException {
-        try {
-            write.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof ClusterException stopped) {
-                throw stopped;
-            }
-            throw new ClientGoneException(e);
-        }
-    }
-
-    /** Nobody is there to read the answer. */
-    static final class ClientGoneException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        ClientGoneException(Throwable cause) {
-            super("the client has gone", cause);
-        }
-
-        /** What the transport said. */
-        Throwable transport() {
-            Throwable cause = getCause();
-            Throwable inner = cause == null ? null : cause.getCause();
-            return inner == null ? this : inner;
-        }
+        Exchanges.await(exchange.write(ByteBuffer.wrap(line)));
     }
 
     /** The answer's body. */
@@ -129,7 +90,7 @@ final class Reply {
 
         @Override
         public void write(byte[] data, int offset, int length) throws IOException {
-            await(exchange.write(ByteBuffer.wrap(data, offset, length)));
+            Exchanges.await(exchange.write(ByteBuffer.wrap(data, offset, length)));
         }
     }
 
@@ -154,7 +115,7 @@ final class Reply {
                         .header("X-Chunked-Output", "1")
                         .announceTrailer(STREAM_ERROR);
                 lastFlush = call.deadline().now();
-                await(call.exchange().write(ByteBuffer.allocate(0)));
+                Exchanges.await(call.exchange().write(ByteBuffer.allocate(0)));
             }
         }
 
@@ -172,7 +133,7 @@ final class Reply {
                 flush();
             }
             if (line.length > buffer.length) {
-                await(call.exchange().write(ByteBuffer.wrap(line)));
+                Exchanges.await(call.exchange().write(ByteBuffer.wrap(line)));
                 return;
             }
             System.arraycopy(line, 0, buffer, size, line.length);
@@ -185,7 +146,7 @@ final class Reply {
         void flush() throws IOException {
             begin();
             if (size > 0) {
-                await(call.exchange().write(ByteBuffer.wrap(buffer, 0, size)));
+                Exchanges.await(call.exchange().write(ByteBuffer.wrap(buffer, 0, size)));
                 size = 0;
             }
             lastFlush = call.deadline().now();

@@ -15,6 +15,9 @@ package org.pinion.api.kuborpc;
 
 import java.io.IOException;
 import java.util.List;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
@@ -22,9 +25,9 @@ import org.pinion.spi.flow.Cursor;
 
 /** The node's repository. */
 final class RepoCommands {
-    private final Node node;
+    private final EmbeddedNode node;
 
-    RepoCommands(Node node) {
+    RepoCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -35,15 +38,16 @@ final class RepoCommands {
                 Command.of("repo/gc", this::collect, "stream-errors", "quiet", "silent"),
                 Command.of("repo/verify", call -> VerifyCommands.repo(node, call)),
                 Command.of(
-                        "repo/version", call -> Reply.single(call, Json.object("Version", NodeCommands.REPO_VERSION))));
+                        "repo/version",
+                        call -> Reply.single(call, KuboJson.object("Version", NodeCommands.REPO_VERSION))));
     }
 
     private void stat(KuboCall call) throws IOException {
         boolean sizeOnly = call.flag("size-only", false);
-        RepoStat stat = Node.await(node.repo().stat(), call.deadline());
+        RepoStat stat = EmbeddedNode.await(node.repo().stat(), call.deadline());
         Reply.single(
                 call,
-                Json.object(
+                KuboJson.object(
                         "RepoSize",
                         stat.repoBytes(),
                         "StorageMax",
@@ -70,11 +74,11 @@ final class RepoCommands {
                     failures++;
                     lastError = one.error();
                     if (streamErrors) {
-                        out.put(Json.object("Error", one.error()));
+                        out.put(KuboJson.object("Error", one.error()));
                     }
                 } else if (cid != null && !silent) {
                     listed = true;
-                    out.put(Json.object("Key", Json.object("/", cid.toString())));
+                    out.put(KuboJson.object("Key", KuboJson.object("/", cid.toString())));
                 }
             }
         }

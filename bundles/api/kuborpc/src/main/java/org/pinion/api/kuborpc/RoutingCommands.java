@@ -19,6 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
+import org.pinion.api.common.ProviderStream;
+import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -38,9 +44,9 @@ final class RoutingCommands {
 
     private static final int PROVIDER = 4;
 
-    private final Node node;
+    private final EmbeddedNode node;
 
-    RoutingCommands(Node node) {
+    RoutingCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -55,17 +61,17 @@ final class RoutingCommands {
     }
 
     private NodeRouting routing() {
-        return node.network().routing().orElseThrow(() -> Absent.routing());
+        return node.network().routing().orElseThrow(() -> UnsupportedCommands.routing());
     }
 
     private static Map<String, @Nullable Object> event(int type, PeerId peer, List<Multiaddr> addresses) {
-        return Json.object(
+        return KuboJson.object(
                 "Extra",
                 "",
                 "ID",
                 "",
                 "Responses",
-                List.of(Json.object("Addrs", NodeCommands.texts(addresses), "ID", peer.toString())),
+                List.of(KuboJson.object("Addrs", NodeCommands.texts(addresses), "ID", peer.toString())),
                 "Type",
                 type);
     }
@@ -85,7 +91,7 @@ final class RoutingCommands {
             throw new KuboException("number of providers must be greater than 0");
         }
         Cid cid = cid(call.queryArg("key"));
-        try (ProviderSearch search = new ProviderSearch(routing(), cid, Math.min(most, MOST_PROVIDERS))) {
+        try (ProviderStream search = new ProviderStream(routing(), cid, Math.min(most, MOST_PROVIDERS))) {
             Reply.Values out = Reply.values(call);
             for (Provider next = search.next(call.deadline()); next != null; next = search.next(call.deadline())) {
                 out.now(event(PROVIDER, next.id(), next.addresses()));
@@ -102,11 +108,11 @@ final class RoutingCommands {
         } catch (IllegalArgumentException e) {
             throw new KuboException("failed to parse peer ID: " + e.getMessage(), e);
         }
-        PeerId own = Node.await(node.connector().id(), call.deadline()).id();
+        PeerId own = EmbeddedNode.await(node.connector().id(), call.deadline()).id();
         if (own != null && own.equals(peer)) {
             throw new KuboException("cannot query DHT for the node's own peer ID");
         }
-        List<Multiaddr> addresses = Node.await(routing().findPeer(peer), call.deadline());
+        List<Multiaddr> addresses = EmbeddedNode.await(routing().findPeer(peer), call.deadline());
         Reply.single(call, event(FINAL_PEER, peer, addresses));
     }
 
@@ -119,7 +125,7 @@ final class RoutingCommands {
         Reply.Values out = Reply.values(call);
         announce(call, cids -> {
             for (Cid cid : cids) {
-                out.put(Json.object("Queued", cid.toString()));
+                out.put(KuboJson.object("Queued", cid.toString()));
             }
         });
         out.flush();
@@ -142,17 +148,17 @@ final class RoutingCommands {
             roots.add(cid);
         }
         List<Cid> some = new ArrayList<>();
-        DagWalk.Visitor visitor = (cid, data) -> {
+        DagWalker.Visitor visitor = (cid, data) -> {
             some.add(cid);
             if (some.size() == TOGETHER) {
                 announce(call, routing, some, done);
             }
         };
-        try (Fetcher blocks = new Fetcher(node, call.deadline(), true)) {
-            DagWalk walk = new DagWalk(blocks, new Seen(), false);
+        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), true)) {
+            DagWalker walker = new DagWalker(blocks);
             for (Cid root : roots) {
                 if (call.flag("recursive", false)) {
-                    walk.run(root, visitor);
+                    walker.walk(root, visitor);
                 } else {
                     visitor.block(root, new byte[0]);
                 }
@@ -168,7 +174,7 @@ final class RoutingCommands {
         List<Cid> now = List.copyOf(some);
         some.clear();
         try {
-            Node.await(routing.provide(now), call.deadline());
+            EmbeddedNode.await(routing.provide(now), call.deadline());
         } catch (ClusterException e) {
             throw new KuboException("cannot provide: " + e.getMessage(), e);
         }
@@ -181,11 +187,11 @@ final class RoutingCommands {
         Instant last = announced.last();
         Reply.single(
                 call,
-                Json.object(
+                KuboJson.object(
                         "Sweep",
                         null,
                         "Legacy",
-                        Json.object(
+                        KuboJson.object(
                                 "TotalReprovides", announced.total(),
                                 "LastReprovideBatchSize", announced.together(),
                                 "ReprovideInterval", announced.interval().toNanos(),

@@ -19,6 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -28,9 +31,9 @@ import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
 
 /** Connections and what goes over them. */
 final class SwarmCommands {
-    private final Node node;
+    private final EmbeddedNode node;
 
-    SwarmCommands(Node node) {
+    SwarmCommands(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -44,7 +47,7 @@ final class SwarmCommands {
                 Command.of("swarm/addrs/listen", this::listen),
                 Command.of("bitswap/stat", this::bitswap, "verbose", "human"),
                 Command.of("stats/bitswap", this::bitswap, "verbose", "human"),
-                Command.of("bitswap/wantlist", call -> Reply.single(call, Json.object("Keys", List.of()))));
+                Command.of("bitswap/wantlist", call -> Reply.single(call, KuboJson.object("Keys", List.of()))));
     }
 
     private void peers(KuboCall call) throws IOException {
@@ -53,12 +56,12 @@ final class SwarmCommands {
         boolean identify = all || call.flag("identify", false);
         List<Object> rows = new ArrayList<>();
         for (Link link : node.network().links()) {
-            Map<String, @Nullable Object> row = Json.object(
+            Map<String, @Nullable Object> row = KuboJson.object(
                     "Addr", link.address().toString(), "Peer", link.peer().toString());
             if (identify) {
                 row.put(
                         "Identify",
-                        Json.object(
+                        KuboJson.object(
                                 "ID", link.peer().toString(),
                                 "AgentVersion", link.agent(),
                                 "Protocols", link.protocols()));
@@ -68,7 +71,7 @@ final class SwarmCommands {
             }
             rows.add(row);
         }
-        Reply.single(call, Json.object("Peers", rows.isEmpty() ? null : rows));
+        Reply.single(call, KuboJson.object("Peers", rows.isEmpty() ? null : rows));
     }
 
     private record Target(PeerId peer, List<Multiaddr> addresses) {}
@@ -98,13 +101,13 @@ final class SwarmCommands {
         List<String> done = new ArrayList<>();
         for (Target target : targets(call)) {
             try {
-                Node.await(node.network().dial(target.peer(), target.addresses()), call.deadline());
+                EmbeddedNode.await(node.network().dial(target.peer(), target.addresses()), call.deadline());
             } catch (ClusterException e) {
                 throw new KuboException("connect " + target.peer() + " failure: " + e.getMessage(), e);
             }
             done.add("connect " + target.peer() + " success");
         }
-        Reply.single(call, Json.object("Strings", done));
+        Reply.single(call, KuboJson.object("Strings", done));
     }
 
     private void disconnect(KuboCall call) throws IOException {
@@ -113,28 +116,29 @@ final class SwarmCommands {
             boolean was = node.network().disconnect(target.peer());
             done.add("disconnect " + target.peer() + (was ? " success" : " failure: conn not found"));
         }
-        Reply.single(call, Json.object("Strings", done));
+        Reply.single(call, KuboJson.object("Strings", done));
     }
 
     private void addresses(KuboCall call) throws IOException {
         Map<String, @Nullable Object> rows = new LinkedHashMap<>();
         node.network().knownPeers().forEach((peer, known) -> rows.put(peer.toString(), NodeCommands.texts(known)));
-        Reply.single(call, Json.object("Addrs", rows));
+        Reply.single(call, KuboJson.object("Addrs", rows));
     }
 
     private void local(KuboCall call) throws IOException {
         boolean whole = call.flag("id", false);
         List<String> texts = new ArrayList<>();
         for (Multiaddr address :
-                Node.await(node.connector().id(), call.deadline()).addresses()) {
+                EmbeddedNode.await(node.connector().id(), call.deadline()).addresses()) {
             texts.add((whole ? address : address.withoutPeerId()).toString());
         }
-        Reply.single(call, Json.object("Strings", texts));
+        Reply.single(call, KuboJson.object("Strings", texts));
     }
 
     private void listen(KuboCall call) throws IOException {
         Reply.single(
-                call, Json.object("Strings", NodeCommands.texts(node.network().listenAddresses())));
+                call,
+                KuboJson.object("Strings", NodeCommands.texts(node.network().listenAddresses())));
     }
 
     private void bitswap(KuboCall call) throws IOException {
@@ -146,7 +150,7 @@ final class SwarmCommands {
                 .toList();
         Reply.single(
                 call,
-                Json.object(
+                KuboJson.object(
                         "Wantlist", List.of(),
                         "Peers", peers,
                         "BlocksReceived", traffic.blocksReceived(),

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.KuboException;
 
 /** {@code encoding=text}: the results of commands as Kubo's command line prints them. */
 final class TextEncoding {
@@ -32,21 +33,21 @@ final class TextEncoding {
     private static final Encoder REF = (call, result) -> result.text("Ref") + "\n";
 
     private static final Map<String, Encoder> BY_COMMAND = Map.ofEntries(
-            entry("version", NodeText::version),
-            entry("id", NodeText::id),
-            entry("commands", NodeText::commands),
-            entry("config", (call, result) -> NodeText.setting(result.get("Value"))),
-            entry("config/show", (call, result) -> NodeText.setting(result)),
-            entry("repo/stat", NodeText::repoStat),
-            entry("stats/repo", NodeText::repoStat),
-            entry("repo/version", NodeText::repoVersion),
+            entry("version", NodeTextEncoders::version),
+            entry("id", NodeTextEncoders::id),
+            entry("commands", NodeTextEncoders::commands),
+            entry("config", (call, result) -> NodeTextEncoders.setting(result.get("Value"))),
+            entry("config/show", (call, result) -> NodeTextEncoders.setting(result)),
+            entry("repo/stat", NodeTextEncoders::repoStat),
+            entry("stats/repo", NodeTextEncoders::repoStat),
+            entry("repo/version", NodeTextEncoders::repoVersion),
             entry("repo/gc", TextEncoding::collected),
             entry("repo/verify", TextEncoding::verifiedBlock),
-            entry("bitswap/stat", NodeText::bitswap),
-            entry("stats/bitswap", NodeText::bitswap),
+            entry("bitswap/stat", NodeTextEncoders::bitswap),
+            entry("stats/bitswap", NodeTextEncoders::bitswap),
             entry("bitswap/wantlist", (call, result) -> result.lines("Keys", ResultView::text)),
-            entry("swarm/peers", (call, result) -> result.lines("Peers", NodeText::connection)),
-            entry("swarm/addrs", (call, result) -> NodeText.addressBook(result.get("Addrs"))),
+            entry("swarm/peers", (call, result) -> result.lines("Peers", NodeTextEncoders::connection)),
+            entry("swarm/addrs", (call, result) -> NodeTextEncoders.addressBook(result.get("Addrs"))),
             entry("swarm/addrs/local", STRINGS),
             entry("swarm/addrs/listen", STRINGS),
             entry("swarm/connect", STRINGS),
@@ -55,9 +56,9 @@ final class TextEncoding {
             entry(
                     "routing/findpeer",
                     (call, result) -> result.list("Responses").get(0).lines("Addrs", ResultView::text)),
-            entry("ls", FileText::listing),
-            entry("files/ls", FileText::entries),
-            entry("files/stat", FileText::stat),
+            entry("ls", FileTextEncoders::listing),
+            entry("files/ls", FileTextEncoders::entries),
+            entry("files/stat", FileTextEncoders::stat),
             entry(
                     "block/stat",
                     (call, result) -> "Key: " + result.text("Key") + "\nSize: " + result.text("Size") + "\n"),
@@ -134,7 +135,7 @@ final class TextEncoding {
     }
 
     private static String size(long bytes) {
-        return bytes + " (" + NodeText.humanBytes(bytes) + ")";
+        return bytes + " (" + NodeTextEncoders.humanBytes(bytes) + ")";
     }
 
     private static String pinned(KuboCall call, ResultView result) {

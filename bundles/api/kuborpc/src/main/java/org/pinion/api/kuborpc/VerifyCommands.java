@@ -16,6 +16,9 @@ package org.pinion.api.kuborpc;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -29,7 +32,7 @@ final class VerifyCommands {
 
     private VerifyCommands() {}
 
-    static void repo(Node node, KuboCall call) throws IOException {
+    static void repo(EmbeddedNode node, KuboCall call) throws IOException {
         RepoReport report = new RepoReport(call, Reply.values(call));
         integrity(node).verifyBlocks(report);
         if (report.corrupt + report.incomplete > 0) {
@@ -41,14 +44,14 @@ final class VerifyCommands {
         report.out.flush();
     }
 
-    static void pins(Node node, KuboCall call) throws IOException {
+    static void pins(EmbeddedNode node, KuboCall call) throws IOException {
         NodeIntegrity integrity = integrity(node);
         Reply.Values out = Reply.values(call);
         integrity.verifyPins(new PinReport(call, out, integrity, call.flag("verbose", false)));
         out.flush();
     }
 
-    private static NodeIntegrity integrity(Node node) {
+    private static NodeIntegrity integrity(EmbeddedNode node) {
         if (node.blocks() instanceof NodeIntegrity integrity) {
             return integrity;
         }
@@ -80,7 +83,7 @@ final class VerifyCommands {
                 say("block " + cid + " was corrupt (its bytes are unreadable or do not match)");
             }
             seen++;
-            out.put(Json.object("Msg", "", "Progress", seen));
+            out.put(KuboJson.object("Msg", "", "Progress", seen));
         }
 
         @Override
@@ -93,7 +96,7 @@ final class VerifyCommands {
         }
 
         void say(String message) throws IOException {
-            out.put(Json.object("Msg", message, "Progress", 0));
+            out.put(KuboJson.object("Msg", message, "Progress", 0));
         }
     }
 
@@ -113,12 +116,12 @@ final class VerifyCommands {
         public void pin(Cid root, List<Cid> damaged) throws IOException {
             if (!damaged.isEmpty()) {
                 List<?> bad = damaged.stream()
-                        .map(cid -> Json.object("Cid", cid.toString(), "Err", BAD_BLOCK))
+                        .map(cid -> KuboJson.object("Cid", cid.toString(), "Err", BAD_BLOCK))
                         .toList();
-                out.put(Json.object("Cid", root.toString(), "Ok", false, "BadNodes", bad));
+                out.put(KuboJson.object("Cid", root.toString(), "Ok", false, "BadNodes", bad));
             } else if (verbose && integrity.recordedStatus(root) == IpfsPinStatus.RECURSIVE) {
                 // Kubo lists only recursive pins as intact
-                out.put(Json.object("Cid", root.toString(), "Ok", true));
+                out.put(KuboJson.object("Cid", root.toString(), "Ok", true));
             }
         }
     }

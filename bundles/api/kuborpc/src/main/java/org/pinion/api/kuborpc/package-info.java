@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The part of Kubo's RPC API and of the HTTP gateway that the embedded node answers. */
+/** Kubo's RPC API for the embedded IPFS node: the commands, their arguments and their JSON and text results. */
 @NullMarked
 package org.pinion.api.kuborpc;
 

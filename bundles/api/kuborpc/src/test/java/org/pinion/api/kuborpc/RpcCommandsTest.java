@@ -14,11 +14,11 @@
 package org.pinion.api.kuborpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.pinion.api.kuborpc.RunningNode.CLIENT;
-import static org.pinion.api.kuborpc.RunningNode.HELLO;
-import static org.pinion.api.kuborpc.RunningNode.NOBODY_HAS;
-import static org.pinion.api.kuborpc.RunningNode.lines;
-import static org.pinion.api.kuborpc.RunningNode.text;
+import static org.pinion.itests.testkit.RunningNode.CLIENT;
+import static org.pinion.itests.testkit.RunningNode.HELLO;
+import static org.pinion.itests.testkit.RunningNode.NOBODY_HAS;
+import static org.pinion.itests.testkit.RunningNode.lines;
+import static org.pinion.itests.testkit.RunningNode.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -26,37 +26,23 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.dag.BlockCodec;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.testkit.RunningNode;
 
 /** The commands of Kubo's RPC API over HTTP. */
 class RpcCommandsTest {
-    @TempDir
-    static Path folder;
-
-    private static RunningNode node;
-
-    @BeforeAll
-    static void start() throws IOException {
-        node = new RunningNode(folder);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        node.stop();
-    }
+    @RegisterExtension
+    static final RunningNode node = RunningNode.withRpcApi();
 
     @Test
     void whatIsAddedIsPinnedAndCanBeRead() throws IOException, InterruptedException {
@@ -259,7 +245,7 @@ class RpcCommandsTest {
                 .isEqualTo(403);
         assertThat(node.post("id", new byte[0], "User-Agent", "Mozilla/5.0").statusCode())
                 .isEqualTo(403);
-        assertThat(node.post("id", new byte[0], "Origin", "http://127.0.0.1:" + node.rpcPort)
+        assertThat(node.post("id", new byte[0], "Origin", "http://127.0.0.1:" + node.rpcPort())
                         .statusCode())
                 .isEqualTo(200);
         String companion = "chrome-extension://nibjojkomfdiaoajekhjakgkdhaomnch";
@@ -267,7 +253,7 @@ class RpcCommandsTest {
         assertThat(allowed.statusCode()).isEqualTo(200);
         assertThat(allowed.headers().firstValue("access-control-allow-origin")).contains(companion);
         HttpResponse<byte[]> get = CLIENT.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.rpcPort + "/api/v0/id"))
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.rpcPort() + "/api/v0/id"))
                         .build(),
                 HttpResponse.BodyHandlers.ofByteArray());
         assertThat(get.statusCode()).isEqualTo(405);

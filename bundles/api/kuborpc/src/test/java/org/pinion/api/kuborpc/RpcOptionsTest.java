@@ -15,26 +15,23 @@ package org.pinion.api.kuborpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.pinion.api.kuborpc.RunningNode.CLIENT;
-import static org.pinion.api.kuborpc.RunningNode.HELLO;
-import static org.pinion.api.kuborpc.RunningNode.JSON;
-import static org.pinion.api.kuborpc.RunningNode.NOBODY_HAS;
-import static org.pinion.api.kuborpc.RunningNode.header;
-import static org.pinion.api.kuborpc.RunningNode.link;
-import static org.pinion.api.kuborpc.RunningNode.text;
+import static org.pinion.itests.testkit.RunningNode.CLIENT;
+import static org.pinion.itests.testkit.RunningNode.HELLO;
+import static org.pinion.itests.testkit.RunningNode.JSON;
+import static org.pinion.itests.testkit.RunningNode.NOBODY_HAS;
+import static org.pinion.itests.testkit.RunningNode.header;
+import static org.pinion.itests.testkit.RunningNode.link;
+import static org.pinion.itests.testkit.RunningNode.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,23 +39,12 @@ import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.RunningNode;
 
 /** Options and unusual arguments of RPC commands. */
 class RpcOptionsTest {
-    @TempDir
-    static Path folder;
-
-    private static RunningNode node;
-
-    @BeforeAll
-    static void start() throws IOException {
-        node = new RunningNode(folder);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        node.stop();
-    }
+    @RegisterExtension
+    static final RunningNode node = RunningNode.withRpcApi();
 
     @Test
     void anImportDoesNotPinAnIncompleteDag() throws IOException, InterruptedException {
@@ -85,13 +71,11 @@ class RpcOptionsTest {
         Cid cid = node.put(CodecRegistry.DAG_JSON, json.getBytes(UTF_8));
         node.call("pin/add?arg=" + cid);
         assertThat(node.call("refs?arg=" + cid)).contains(file.toString());
-        assertThat(text(node.get("/ipfs/" + cid + "?format=raw"))).isEqualTo(json);
+        assertThat(node.call("block/get?arg=" + cid)).isEqualTo(json);
         for (HttpResponse<byte[]> refused : List.of(
                 node.post("dag/get?arg=" + cid, new byte[0]),
                 node.post("cat?arg=" + cid + "/500000", new byte[0]),
-                node.upload("dag/put", json.getBytes(UTF_8)),
-                node.get("/ipfs/" + cid + "/500000"),
-                node.get("/ipfs/" + cid + "/", "Accept", "text/html"))) {
+                node.upload("dag/put", json.getBytes(UTF_8)))) {
             assertThat(text(refused)).contains("limit of 500000 values", "block get", "format=raw");
         }
     }
@@ -196,9 +180,10 @@ class RpcOptionsTest {
     }
 
     @Test
-    void bandwidthCountsWhatWasExchanged(@TempDir Path otherFolder) throws Exception {
-        RunningNode other = new RunningNode(otherFolder);
+    void bandwidthCountsWhatWasExchanged() throws Exception {
+        RunningNode other = RunningNode.withRpcApi();
         try {
+            other.start();
             Cid file = other.put(Cid.RAW, new byte[100_000]);
             node.call("swarm/connect?arg="
                     + JSON.readTree(other.call("id")).at("/Addresses/0").asText());

@@ -21,6 +21,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -135,32 +137,28 @@ final class NodeCalls {
     }
 
     Cid resolve(String path) {
-        String full = path.startsWith("/") ? path : "/ipfs/" + path;
-        String[] parts = full.split("/");
-        boolean immutable = parts.length > 2 && (parts[1].equals("ipfs") || parts[1].equals("ipld"));
-        if (parts.length == 3 && immutable) {
-            return cid(path, parts[2]);
-        }
-        if (parts.length < 3 || !(immutable || parts[1].equals("ipns"))) {
-            throw bad(path, null);
-        }
-        Map<String, Object> answer = rpc.ask(KuboRpc.command("resolve", "arg", full), settings.requestTimeout());
-        String[] found = Json.text(answer, "Path").split("/");
-        if (found.length < 3 || found[1].equals("ipns")) {
-            throw bad(path, null);
-        }
-        return cid(path, found[2]);
+        IpfsPath parsed = parse(path, path);
+        return parsed.bareCid().orElseGet(() -> {
+            Map<String, Object> answer =
+                    rpc.ask(KuboRpc.command("resolve", "arg", parsed.toString()), settings.requestTimeout());
+            IpfsPath found = parse(path, Json.text(answer, "Path"));
+            if (found.namespace() == IpfsPath.Namespace.IPNS) {
+                throw bad(path, null);
+            }
+            return found.root();
+        });
     }
 
-    private static Cid cid(String path, String text) {
+    /** Parses the requested path or the node's result; a failure names the requested one. */
+    private static IpfsPath parse(String requested, String text) {
         try {
-            return Cid.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw bad(path, e);
+            return IpfsPath.parse(text);
+        } catch (InvalidPathException e) {
+            throw bad(requested, e.getCause());
         }
     }
 
-    private static ClusterException bad(String path, @Nullable Exception cause) {
+    private static ClusterException bad(String path, @Nullable Throwable cause) {
         String text =
                 "invalid path \"" + path + "\": it leads to no CID" + (cause == null ? "" : ": " + cause.getMessage());
         return cause == null

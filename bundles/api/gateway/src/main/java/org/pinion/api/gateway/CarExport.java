@@ -1,0 +1,101 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.car.CarWriter;
+import org.pinion.ipld.dag.unixfs.UnixFsReader;
+import org.pinion.ipld.dag.unixfs.UnixFsStat;
+import org.pinion.ipld.dag.unixfs.UnixFsType;
+import org.pinion.ipld.dag.walk.DagWalker;
+import org.pinion.ipld.dag.walk.VisitedCids;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+
+/** Writes a CAR response: first the blocks that prove the path, then those that the scope selects. For one thread. */
+final class CarExport {
+    private final BlockSource source;
+    private final List<Cid> pathBlocks = new ArrayList<>();
+    private final VisitedCids written = new VisitedCids();
+
+    CarExport(BlockSource source) {
+        this.source = source;
+    }
+
+    /** Reads a block for resolving the path, and remembers it for the archive. */
+    byte[] readPathBlock(Cid cid) throws IOException {
+        byte[] data = source.get(cid);
+        pathBlocks.add(cid);
+        return data;
+    }
+
+    /** Writes the archive. After a failure it ends in a way that CAR readers reject. */
+    void write(OutputStream out, Cid end, ResponseFormat format) throws IOException {
+        CarWriter car = new CarWriter(out, List.of(end));
+        try {
+            readBlocks(cid -> export(cid, car, format.dups()), end, format);
+        } catch (IOException | RuntimeException failure) {
+            car.abort(failure);
+            throw failure;
+        }
+        out.flush();
+    }
+
+    /** Without duplicates a block is written once whatever its CIDs are, as in Kubo's gateway. */
+    private byte[] export(Cid cid, CarWriter car, boolean dups) throws IOException {
+        byte[] data = source.get(cid);
+        if (cid.multihash().code() != Multihash.IDENTITY && (dups || written.add(Cid.v1(Cid.RAW, cid.multihash())))) {
+            car.write(new Block(cid, data));
+        }
+        return data;
+    }
+
+    /** Reads the blocks of the response from a source that writes each of them to the archive. */
+    private void readBlocks(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
+        for (Cid cid : pathBlocks) {
+            exporting.get(cid);
+        }
+        switch (format.scope()) {
+            case "block" -> exporting.get(end);
+            case "entity" -> readEntity(exporting, end, format);
+            default -> {
+                DagWalker walker = format.dups() ? new DagWalker(exporting, cid -> true) : new DagWalker(exporting);
+                walker.walk(end, (cid, data) -> {});
+            }
+        }
+    }
+
+    private void readEntity(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
+        if (end.codec() != Cid.DAG_PB) {
+            exporting.get(end);
+            return;
+        }
+        UnixFsStat stat = new UnixFsReader(source).stat(end);
+        if (stat.type() == UnixFsType.HAMT_SHARD) {
+            new EntityWalk(exporting, format.dups()).shards(end);
+        } else if (stat.type() == UnixFsType.DIRECTORY || stat.type() == UnixFsType.SYMLINK) {
+            exporting.get(end);
+        } else {
+            long size = stat.fileBytes();
+            long from = Math.max(0, format.from() < 0 ? size + format.from() : format.from());
+            long to = Math.min(size - 1, format.to() < 0 ? size - 1 + format.to() : format.to());
+            new EntityWalk(exporting, format.dups()).file(end, from, to + 1);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.ClientGoneException;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.Exchanges;
+import org.pinion.api.common.KuboException;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.ipld.dag.walk.DagWalkException;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.HttpSettingsReader;
+import org.pinion.spi.http.Route;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The read-only HTTP gateway: blocks and CARs for clients that verify them, files and directories for browsers.
+ *
+ * @spec https://specs.ipfs.tech/http-gateways/path-gateway/ and https://specs.ipfs.tech/http-gateways/trustless-gateway/
+ */
+@Component(
+        name = GatewayApi.PID,
+        service = HttpApi.class,
+        configurationPid = GatewayApi.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE,
+        properties = "OSGI-INF/defaults.properties")
+public final class GatewayApi implements HttpApi {
+    static final String PID = "org.pinion.api.gateway";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PID);
+    /** The timeout for each block; a download may take any time while blocks keep arriving. */
+    private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final String METHODS = "GET, HEAD, OPTIONS";
+    private static final List<String> EXPOSED = List.of(
+            "Content-Length", "Content-Range", "X-Chunked-Output", "X-Ipfs-Path", "X-Ipfs-Roots", "X-Stream-Output");
+    private static final int MAX_RUNNING = 64;
+    private static final int MAX_WAITING = 256;
+
+    private final HttpSettingsReader reader;
+    private volatile HttpSettings settings;
+    private final EmbeddedNode node;
+    private final Executors executors;
+    private final Workers workers;
+
+    /** Validates the section. The node is looked up by the first request. */
+    @Activate
+    public GatewayApi(
+            BundleContext context,
+            Map<String, Object> section,
+            @Reference HttpSettingsReader reader,
+            @Reference Executors executors) {
+        this.reader = reader;
+        this.settings = read(reader, section);
+        this.node = new EmbeddedNode(context);
+        this.executors = executors;
+        this.workers = executors.workers("api.gateway", MAX_RUNNING, MAX_WAITING);
+    }
+
+    /** Applies changed settings: the server reads them with the next request and reopens the listeners that differ. */
+    @Modified
+    void modified(Map<String, Object> section) {
+        settings = read(reader, section);
+    }
+
+    /** Stops the running requests. */
+    @Deactivate
+    void close() {
+        node.close();
+        workers.close();
+    }
+
+    @Override
+    public String name() {
+        return "gateway";
+    }
+
+    @Override
+    public HttpSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public boolean cleansPaths() {
+        return false;
+    }
+
+    @Override
+    public List<Route> routes() {
+        return Stream.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS")
+                .map(method -> new Route(method, method, "/{path...}", this::answer))
+                .toList();
+    }
+
+    @Override
+    public void fail(Exchange exchange, int status, String message) {
+        try {
+            Exchanges.sendText(exchange, status, message);
+        } catch (IOException gone) {
+            LOG.debug("client left: {}", gone.getMessage());
+        }
+    }
+
+    private CompletionStage<Void> answer(Exchange exchange) throws IOException {
+        String method = exchange.request().method();
+        crossOrigin(exchange);
+        if (method.equals("OPTIONS")) {
+            exchange.header("Allow", METHODS).header("Content-Length", "0");
+            return exchange.write(ByteBuffer.allocate(0));
+        }
+        if (!method.equals("GET") && !method.equals("HEAD")) {
+            exchange.header("Allow", METHODS);
+            Exchanges.sendText(exchange, 405, "Method " + method + " not allowed: read only access");
+            return CompletableFuture.completedFuture(null);
+        }
+        return Exchanges.submit(workers, "too many requests are running; try again later", () -> run(exchange));
+    }
+
+    /** Sends the CORS headers even without an {@code Origin}, because caches serve one response to all clients. */
+    private void crossOrigin(Exchange exchange) {
+        HttpSettings.Cors cors = settings.cors();
+        exchange.header("Access-Control-Allow-Methods", METHODS)
+                .header("Access-Control-Allow-Headers", String.join(", ", cors.allowedHeaders()));
+        // For a request with an Origin, the server has set these headers already.
+        if (exchange.request().header("origin").isEmpty()
+                && cors.allowedOrigins().contains("*")) {
+            exchange.header("Access-Control-Allow-Origin", "*")
+                    .header("Access-Control-Expose-Headers", String.join(", ", cors.exposedHeaders()));
+        }
+    }
+
+    private static HttpSettings read(HttpSettingsReader reader, Map<String, Object> section) {
+        HttpSettings read = reader.read(PID, section);
+        HttpSettings.Cors given = read.cors();
+        boolean all = given.allowedOrigins().isEmpty() || given.allowedOrigins().contains("*");
+        HttpSettings.Cors cors = new HttpSettings.Cors(
+                all ? List.of("*") : given.allowedOrigins(),
+                List.of("GET", "HEAD", "OPTIONS"),
+                union(List.of("Content-Type", "Range", "User-Agent", "X-Requested-With"), given.allowedHeaders()),
+                union(EXPOSED, given.exposedHeaders()),
+                given.allowCredentials() && !all,
+                given.maxAge());
+        return new HttpSettings(
+                read.listen(),
+                read.tls(),
+                read.credentials(),
+                read.timeouts(),
+                read.maxHeaderBytes(),
+                cors,
+                read.headers(),
+                read.requestLog());
+    }
+
+    private static List<String> union(List<String> always, List<String> more) {
+        return Stream.concat(always.stream(), more.stream()).distinct().toList();
+    }
+
+    private void run(Exchange exchange) throws IOException {
+        RequestDeadline deadline =
+                RequestDeadline.perBlock(BLOCK_TIMEOUT, executors).endingWith(exchange);
+        boolean cached = exchange.request().header("cache-control").orElse("").contains("only-if-cached");
+        try (BlockFetcher blocks = new BlockFetcher(node, deadline, cached);
+                BlockFetcher local = new BlockFetcher(node, deadline, true)) {
+            if (GatewayRedirects.toCanonicalUrl(exchange)) {
+                return;
+            }
+            if (DelegatedRoutingRequest.matches(exchange)) {
+                DelegatedRoutingRequest.answer(exchange, node, deadline);
+            } else {
+                new GatewayRequest(exchange, blocks, local, deadline.epochSeconds()).answer();
+            }
+        } catch (GatewayException e) {
+            refuse(exchange, e.status(), e);
+        } catch (ClientGoneException e) {
+            throw e.toClusterException();
+        } catch (KuboException e) {
+            refuse(exchange, cached ? 412 : e.isTimeout() ? 504 : 500, e);
+        } catch (ClusterException e) {
+            refuse(exchange, e.code() == ErrorCode.TIMEOUT ? 504 : e.code().httpStatus(), e);
+        } catch (IOException | DagWalkException e) {
+            refuse(exchange, 500, e);
+        }
+    }
+
+    private static void refuse(Exchange exchange, int status, Exception failure) throws IOException {
+        LOG.debug("{} {}", status, exchange.request().rawTarget(), failure);
+        if (exchange.isCommitted()) {
+            // Only a broken connection shows the client that the response is incomplete.
+            throw new ClusterException(ErrorCode.INTERNAL, String.valueOf(failure.getMessage()), failure);
+        }
+        Exchanges.sendText(exchange, status, String.valueOf(failure.getMessage()));
+    }
+}

@@ -1,0 +1,325 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.CodecRegistry;
+import org.pinion.ipld.dag.tar.UnixFsTar;
+import org.pinion.ipld.dag.tar.UnsafeEntryException;
+import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
+import org.pinion.ipld.dag.unixfs.ResolvedPath;
+import org.pinion.ipld.dag.unixfs.UnixFsNode;
+import org.pinion.ipld.dag.unixfs.UnixFsReader;
+import org.pinion.ipld.dag.unixfs.UnixFsStat;
+import org.pinion.ipld.dag.unixfs.UnixFsType;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.http.Exchange;
+
+/** One request for content under {@code /ipfs/}: chooses the representation and sends it. For one thread. */
+final class GatewayRequest {
+    /** Part of the ETag of generated pages; change it with their markup. */
+    private static final String PAGE_VERSION = "pinion2";
+
+    /** The end of the year 9999; HTTP dates cannot express later times. */
+    private static final long LATEST_SECONDS = 253_402_300_799L;
+
+    private final Exchange exchange;
+    private final Exchange.Request request;
+    private final BlockSource blocks;
+    private final BlockSource local;
+    private final CarExport carExport;
+    private final UnixFsReader reader;
+    private final long now;
+    private final GatewayPath path;
+    private final ResponseFormat format;
+    private final ResolvedPath resolved;
+
+    /**
+     * Validates the request and resolves its path.
+     *
+     * @param local gives the blocks that are stored here and never fetches one
+     * @param now seconds since 1970, for archives of files without a modification time
+     */
+    GatewayRequest(Exchange exchange, BlockSource blocks, BlockSource local, long now) throws IOException {
+        this.now = now;
+        this.exchange = exchange;
+        this.request = exchange.request();
+        this.blocks = blocks;
+        this.local = local;
+        this.carExport = new CarExport(blocks);
+        this.reader = new UnixFsReader(blocks);
+        this.path = new GatewayPath(request.path());
+        if (request.header("service-worker").orElse("").equals("script")
+                && GatewayRedirects.rawPath(request).matches("/ipfs/[^/]+")) {
+            // The service worker of one root would intercept the requests for all other roots under /ipfs/.
+            throw new GatewayException(400, "navigator.serviceWorker: registration is not allowed for this scope");
+        }
+        this.format = ResponseFormat.of(request);
+        contentLocation(exchange, format);
+        this.resolved = path.resolve(format.kind() == ResponseFormat.Kind.CAR ? carExport::readPathBlock : blocks);
+    }
+
+    void answer() throws IOException {
+        Cid end = resolved.target();
+        switch (format.kind()) {
+            case RAW -> raw(end);
+            case CAR -> car(end);
+            case TAR -> tar(end);
+            case DAG_JSON, DAG_CBOR, JSON, CBOR -> value(end, format.kind());
+            case FILES -> byCodec(end);
+        }
+    }
+
+    /** Gives a format that {@code Accept} selected a URL of its own, under which caches can store it. */
+    private static void contentLocation(Exchange exchange, ResponseFormat format) {
+        Exchange.Request request = exchange.request();
+        Map<String, String> accepted = format.accepted();
+        if (accepted == null) {
+            return;
+        }
+        String kind = format.kind().parameter();
+        NavigableMap<String, String> query = new TreeMap<>();
+        request.query().forEach((name, values) -> query.put(name, values.get(0)));
+        query.put("format", kind);
+        accepted.forEach((name, value) -> query.putIfAbsent(kind + "-" + name, value));
+        List<String> pairs = new ArrayList<>();
+        query.forEach((name, value) -> pairs.add(encoded(name) + "=" + encoded(value)));
+        exchange.header("Content-Location", GatewayRedirects.rawPath(request) + "?" + String.join("&", pairs));
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private GatewayResponse response(String etag, String cacheControl, @Nullable Instant modified) {
+        return new GatewayResponse(exchange, etag, cacheControl, modified)
+                .header("X-Ipfs-Path", path.text().replaceAll("[\\r\\n]", " "))
+                .header(
+                        "X-Ipfs-Roots",
+                        resolved.blocks().stream().map(Cid::toString).collect(Collectors.joining(",")));
+    }
+
+    private GatewayResponse response(String etag) {
+        return response(etag, GatewayResponse.IMMUTABLE, null);
+    }
+
+    private static GatewayResponse typed(GatewayResponse response, ResponseFormat.Kind kind) {
+        return response.header("Content-Type", kind.mediaType()).header("X-Content-Type-Options", "nosniff");
+    }
+
+    private void raw(Cid cid) throws IOException {
+        GatewayResponse response = response("\"" + cid + ".raw\"");
+        if (!response.sendIfNotModified()) {
+            typed(response, ResponseFormat.Kind.RAW)
+                    .disposition(true, cid + ".bin")
+                    .send(blocks.get(cid));
+        }
+    }
+
+    private void car(Cid end) throws IOException {
+        GatewayResponse response = response("W/\"" + end + ".car."
+                + Integer.toHexString(Objects.hash(
+                        path.names(), format.order(), format.dups(), format.scope(), format.from(), format.to()))
+                + "\"");
+        if (response.sendIfNotModified()) {
+            return;
+        }
+        blocks.get(end);
+        String parameters = "; version=1; order=" + format.order() + "; dups=" + (format.dups() ? "y" : "n");
+        typed(response, ResponseFormat.Kind.CAR)
+                .header("Content-Type", ResponseFormat.Kind.CAR.mediaType() + parameters)
+                .header("Accept-Ranges", "none")
+                .disposition(
+                        true, resolved.blocks().get(0) + (path.names().isEmpty() ? "" : "_" + path.lastName()) + ".car")
+                .send(out -> carExport.write(out, end, format));
+    }
+
+    private void tar(Cid cid) throws IOException {
+        GatewayResponse response = response("W/\"" + cid + ".x-tar\"");
+        if (response.sendIfNotModified()) {
+            return;
+        }
+        reader.stat(cid);
+        typed(response, ResponseFormat.Kind.TAR).disposition(true, cid + ".tar").send(out -> {
+            try {
+                UnixFsTar.write(reader, cid, cid.toString(), out, now);
+            } catch (UnsafeEntryException e) {
+                throw new GatewayException(422, String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    /** A block of JSON or CBOR. None is converted to another codec, as in Kubo (IPIP-524). */
+    private void value(Cid cid, ResponseFormat.Kind kind) throws IOException {
+        ResponseFormat.Kind own = ResponseFormat.Kind.of(cid.codec());
+        boolean plain = kind == ResponseFormat.Kind.JSON || kind == ResponseFormat.Kind.CBOR;
+        if (own == null && plain) {
+            byCodec(cid);
+            return;
+        }
+        refuseValueInsideBlock();
+        if (own == null || (plain ? own.isJson() != kind.isJson() : own != kind)) {
+            throw new GatewayException(
+                    plain ? 400 : 406,
+                    "block " + cid + " is not " + kind.parameter() + "; fetch it with format=raw and convert it");
+        }
+        GatewayResponse response = response("\"" + cid + "." + kind.parameter() + "\"");
+        if (!response.sendIfNotModified()) {
+            typed(response, kind)
+                    .disposition(!kind.isJson(), cid + (kind.isJson() ? ".json" : ".cbor"))
+                    .send(blocks.get(cid));
+        }
+    }
+
+    private void refuseValueInsideBlock() {
+        if (!resolved.remainder().isEmpty()) {
+            throw new GatewayException(
+                    501,
+                    path.text() + " ends inside a block: reading IPLD Kinds other than Links (CBOR Tag 42) is not"
+                            + " implemented; fetch the whole block");
+        }
+    }
+
+    /** What a block is served as when the request names no format. */
+    private void byCodec(Cid cid) throws IOException {
+        ResponseFormat.Kind own = ResponseFormat.Kind.of(cid.codec());
+        boolean hasPage = (own == ResponseFormat.Kind.DAG_JSON || own == ResponseFormat.Kind.DAG_CBOR) && !isDownload();
+        if (hasPage) {
+            // One URL gives browsers a page and other clients the block, so caches must keep the two apart.
+            exchange.header("Vary", "Accept");
+        }
+        if (hasPage && request.header("accept").orElse("").contains(MediaTypes.HTML)) {
+            dagPage(cid);
+        } else if (own != null) {
+            value(cid, own);
+        } else if (cid.codec() != Cid.RAW && cid.codec() != Cid.DAG_PB) {
+            bytes(cid, "application/octet-stream", blocks.get(cid));
+        } else {
+            UnixFsStat stat = reader.stat(cid);
+            if (stat.isDirectory()) {
+                directory(cid);
+            } else if (stat.type() == UnixFsType.SYMLINK) {
+                bytes(cid, "inode/symlink", reader.symlinkBytes(cid));
+            } else {
+                file(cid, cid, stat, path.lastName());
+            }
+        }
+    }
+
+    private boolean isDownload() {
+        return request.parameter("download").equals("true");
+    }
+
+    /** Adds {@code Content-Disposition} if the query asks for a download or a name. */
+    private GatewayResponse named(GatewayResponse response, String name) {
+        return isDownload() || !request.parameter("filename").isEmpty() ? response.disposition(false, name) : response;
+    }
+
+    private void bytes(Cid cid, String type, byte[] data) throws IOException {
+        GatewayResponse response = response("\"" + cid + "\"");
+        if (!response.sendIfNotModified()) {
+            named(response, cid + ".bin").header("Content-Type", type).send(data);
+        }
+    }
+
+    /** @param shownAs what the path leads to: the file itself, or the directory whose index it is */
+    private void file(Cid cid, Cid shownAs, UnixFsStat stat, String name) throws IOException {
+        UnixFsNode.Mtime mtime = stat.mtime();
+        long seconds = mtime == null ? 0 : mtime.seconds();
+        GatewayResponse response = response(
+                "\"" + shownAs + "\"",
+                GatewayResponse.IMMUTABLE,
+                seconds > 0 && seconds <= LATEST_SECONDS ? Instant.ofEpochSecond(seconds) : null);
+        if (response.sendIfNotModified()) {
+            return;
+        }
+        ByteRange range = response.selectRange(stat.fileBytes());
+        String type = MediaTypes.ofName(request.parameter("filename").isEmpty() ? name : request.parameter("filename"));
+        if (type == null) {
+            type = new FileHeadReader(blocks, local).sniff(cid, stat.fileBytes(), range);
+        }
+        if (type != null) {
+            response.header("Content-Type", type);
+        }
+        named(response, name.isEmpty() ? cid.toString() : name)
+                .send(out -> reader.copy(cid, range.from(), range.length(), out));
+    }
+
+    private boolean redirectedToTrailingSlash() throws IOException {
+        boolean missing = !GatewayRedirects.rawPath(request).endsWith("/");
+        if (missing) {
+            GatewayRedirects.toTrailingSlash(exchange);
+        }
+        return missing;
+    }
+
+    private void directory(Cid cid) throws IOException {
+        if (redirectedToTrailingSlash()) {
+            return;
+        }
+        Cid index;
+        try {
+            index = reader.resolve(cid, "index.html");
+        } catch (NoSuchEntryException none) {
+            listing(cid);
+            return;
+        }
+        UnixFsStat stat = reader.stat(index);
+        if (stat.isDirectory()) {
+            listing(cid);
+        } else {
+            file(index, cid, stat, "index.html");
+        }
+    }
+
+    private void listing(Cid cid) throws IOException {
+        page(
+                "DirIndex",
+                cid,
+                out -> ListingPage.write(path.text(), cid, !path.names().isEmpty(), reader, out));
+    }
+
+    private void dagPage(Cid cid) throws IOException {
+        refuseValueInsideBlock();
+        byte[] data = blocks.get(cid);
+        if (!redirectedToTrailingSlash()) {
+            page(
+                    "DagIndex",
+                    cid,
+                    out -> DagPage.write(path.text(), cid, CodecRegistry.require(cid.codec()), data, out));
+        }
+    }
+
+    private void page(String kind, Cid cid, GatewayResponse.Content content) throws IOException {
+        GatewayResponse response =
+                response("\"" + kind + "-" + PAGE_VERSION + "_CID-" + cid + "\"", GatewayResponse.ONE_WEEK, null);
+        if (!response.sendIfNotModified()) {
+            response.header("Content-Type", MediaTypes.HTML)
+                    .header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
+                    .send(content);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.Exchanges;
+import org.pinion.spi.http.Exchange;
+
+/**
+ * One representation on its way to a gateway client. Status and headers are held back until the first byte of the body, so
+ * an error before that is not sent with the content's length or cached as immutable. For one thread.
+ */
+final class GatewayResponse {
+    static final String IMMUTABLE = "public, max-age=29030400, immutable";
+    /** For generated pages, which change with the gateway's version. */
+    static final String ONE_WEEK = "public, max-age=604800, stale-while-revalidate=2678400";
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final Exchange exchange;
+    private final Preconditions conditions;
+    private final Map<String, String> headers = new LinkedHashMap<>();
+    private int status = 200;
+
+    /** Writes a body. */
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** @param modified the time for {@code Last-Modified}, in whole seconds; null if the content has none */
+    GatewayResponse(Exchange exchange, String etag, String cacheControl, @Nullable Instant modified) {
+        this.exchange = exchange;
+        this.conditions = new Preconditions(exchange.request(), etag, modified);
+        header("Etag", etag).header("Cache-Control", cacheControl);
+    }
+
+    GatewayResponse header(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
+    /**
+     * Sends 304 if the client has the content already, and returns whether it did.
+     *
+     * @throws GatewayException 412 if the client demands other content
+     */
+    boolean sendIfNotModified() throws IOException {
+        if (conditions.failed()) {
+            throw new GatewayException(412, "precondition failed: the content has the ETag " + conditions.etag());
+        }
+        Instant modified = conditions.modified();
+        if (conditions.notModified()) {
+            status = 304;
+            applyHead();
+            Exchanges.await(exchange.write(ByteBuffer.allocate(0)));
+            return true;
+        }
+        if (modified != null) {
+            header("Last-Modified", Preconditions.HTTP_DATE.format(modified));
+        }
+        return false;
+    }
+
+    /** Names the download; {@code filename} and {@code download} in the query override the arguments. */
+    GatewayResponse disposition(boolean attachment, String defaultName) {
+        Exchange.Request request = exchange.request();
+        String name = request.parameter("filename").isEmpty() ? defaultName : request.parameter("filename");
+        String ascii = name.replaceAll("[^\\x20-\\x7e]|[\"\\\\]", "_");
+        String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        String kind = attachment || request.parameter("download").equals("true") ? "attachment" : "inline";
+        return header("Content-Disposition", kind + "; filename=\"" + ascii + "\"; filename*=UTF-8''" + encoded);
+    }
+
+    /**
+     * Selects the part of the content that the client asks for, and sets status and headers for it.
+     *
+     * @throws GatewayException 416 if the range begins after the content
+     */
+    ByteRange selectRange(long size) {
+        header("Accept-Ranges", "bytes");
+        // Media players and caches ask for a range before they know that a file is empty.
+        ByteRange range = size == 0 ? null : ByteRange.parse(conditions.range(), size);
+        if (range == null) {
+            range = new ByteRange(0, size);
+        } else if (range.length() <= 0) {
+            exchange.header("Content-Range", "bytes */" + size);
+            throw new GatewayException(416, "invalid range: the content has only " + size + " bytes");
+        } else {
+            status = 206;
+            header("Content-Range", "bytes " + range.from() + "-" + (range.from() + range.length() - 1) + "/" + size);
+        }
+        header("Content-Length", Long.toString(range.length()));
+        return range;
+    }
+
+    /** Sends the requested range of these bytes. */
+    void send(byte[] data) throws IOException {
+        ByteRange range = selectRange(data.length);
+        send(out -> out.write(data, (int) range.from(), (int) range.length()));
+    }
+
+    /**
+     * Sends a body, or only the headers for HEAD. If the content fails, what it wrote is still sent, unless it fails with a
+     * {@link GatewayException} while that status can still be sent.
+     */
+    void send(Content content) throws IOException {
+        if (!exchange.request().method().equals("HEAD")) {
+            OutputStream out = new BufferedOutputStream(new Body(), BUFFER_BYTES);
+            try {
+                content.writeTo(out);
+            } catch (IOException | RuntimeException failure) {
+                if (exchange.isCommitted() || !(failure instanceof GatewayException)) {
+                    flushAfter(failure, out);
+                }
+                throw failure;
+            }
+            out.flush();
+        }
+        applyHead();
+    }
+
+    private static void flushAfter(Exception failure, OutputStream out) {
+        try {
+            out.flush();
+        } catch (IOException | RuntimeException gone) {
+            if (!gone.equals(failure)) {
+                failure.addSuppressed(gone);
+            }
+        }
+    }
+
+    private void applyHead() {
+        if (!exchange.isCommitted()) {
+            exchange.status(status);
+            headers.forEach(exchange::header);
+        }
+    }
+
+    private final class Body extends OutputStream {
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] data, int offset, int length) throws IOException {
+            applyHead();
+            Exchanges.await(exchange.write(ByteBuffer.wrap(data, offset, length)));
+        }
+    }
+}

@@ -1,0 +1,104 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.container;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** The gateway and the Kubo RPC API are independent bundles. */
+class GatewayBundleTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String CONTENT = "served by either bundle";
+    private static final String UNREACHABLE = "unreachable";
+
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final int rpcPort = TestPeer.freePort();
+    private final int gatewayPort = TestPeer.freePort();
+
+    @Test
+    void eitherApiServesContentWhileTheOtherBundleIsStopped(@TempDir Path folder) throws IOException {
+        Cid cid = Cid.v1(Cid.RAW, Multihash.sha256(CONTENT.getBytes(UTF_8)));
+        HttpRequest rpc = request("POST", rpcPort, "/api/v0/cat?arg=" + cid);
+        HttpRequest gateway = request("GET", gatewayPort, "/ipfs/" + cid + "?filename=a.vtt");
+        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
+            peer.init(TestCluster.SECRET, json -> {
+                ObjectNode api = (ObjectNode) json.get("api");
+                api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
+                api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort);
+            });
+            peer.start();
+            Path file = Files.writeString(folder.resolve("file"), CONTENT);
+            assertThat(peer.ctl("add", "--cid-version", "1", file.toString()).expectSuccess())
+                    .contains(cid.toString());
+            Path socket = peer.folder().resolve("pinion/shell.sock");
+            Await.until("the shell is open", LIMIT, () -> Files.exists(socket) ? "" : "no socket", peer::log);
+
+            peer.service("shell", "-c", "bundle:stop org.pinion.api.kuborpc").expectSuccess();
+            await(peer, rpc, UNREACHABLE);
+            await(peer, gateway, "text/vtt; charset=utf-8: " + CONTENT);
+
+            peer.service("shell", "-c", "bundle:stop org.pinion.api.gateway; bundle:start org.pinion.api.kuborpc")
+                    .expectSuccess();
+            await(peer, gateway, UNREACHABLE);
+            await(peer, rpc, "text/plain: " + CONTENT);
+        }
+    }
+
+    private static HttpRequest request(String method, int port, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(LIMIT)
+                .build();
+    }
+
+    private void await(TestPeer peer, HttpRequest request, String expected) {
+        Await.until(
+                request + " gives " + expected,
+                LIMIT,
+                () -> {
+                    String outcome = outcome(request);
+                    return outcome.equals(expected) ? "" : outcome;
+                },
+                peer::log);
+    }
+
+    private String outcome(HttpRequest request) throws InterruptedException {
+        try {
+            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() == 503
+                    ? UNREACHABLE
+                    : response.headers().firstValue("content-type").orElse("") + ": " + response.body();
+        } catch (IOException closed) {
+            return UNREACHABLE;
+        }
+    }
+}
