@@ -14,15 +14,15 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
-import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Resolves IPFS paths to CIDs. */
+/** Resolves IPFS paths for the connector, with failures as {@link ClusterException}. */
 final class PathResolver {
     private PathResolver() {}
 
@@ -33,33 +33,18 @@ final class PathResolver {
      *     the block source
      */
     static Cid resolve(String path, BlockSource blocks) {
-        String rest = path.startsWith("/") ? path.substring(1) : "ipfs/" + path;
-        int slash = rest.indexOf('/');
-        String namespace = slash < 0 ? rest : rest.substring(0, slash);
-        if (namespace.equals("ipns")) {
-            throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "cannot resolve " + path
-                            + ": the embedded IPFS node has no /ipns; resolve the name elsewhere and use"
-                            + " /ipfs/<cid>");
-        }
-        if (slash < 0 || !(namespace.equals("ipfs") || namespace.equals("ipld"))) {
-            throw bad(path, "it does not start with /ipfs/<cid>", null);
-        }
-        String[] parts = rest.substring(slash + 1).split("/", 2);
-        Cid root;
         try {
-            root = Cid.parse(parts[0]);
-        } catch (IllegalArgumentException e) {
-            throw bad(path, String.valueOf(e.getMessage()), e);
-        }
-        String below = parts.length == 1 ? "" : parts[1].replaceAll("/+$", "");
-        if (below.isEmpty()) {
-            return root;
-        }
-        try {
-            UnixFsReader reader = new UnixFsReader(blocks);
-            return namespace.equals("ipld") ? reader.resolveDataModel(root, below) : reader.resolve(root, below);
+            IpfsPath parsed = IpfsPath.parse(path);
+            if (parsed.namespace() == IpfsPath.Namespace.IPNS) {
+                throw new ClusterException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "cannot resolve " + path
+                                + ": the embedded IPFS node has no /ipns; resolve the name elsewhere and use"
+                                + " /ipfs/<cid>");
+            }
+            return new org.pinion.ipld.dag.unixfs.PathResolver(blocks).resolveLink(parsed);
+        } catch (InvalidPathException e) {
+            throw bad(path, e.cidError().orElse("it does not start with /ipfs/<cid>"), e);
         } catch (NoSuchEntryException e) {
             throw new ClusterException(ErrorCode.NOT_FOUND, "cannot resolve " + path + ": " + e.getMessage(), e);
         } catch (IOException | IllegalArgumentException e) {
@@ -67,10 +52,7 @@ final class PathResolver {
         }
     }
 
-    private static ClusterException bad(String path, String why, @Nullable Exception cause) {
-        String text = "invalid path \"" + path + "\": " + why;
-        return cause == null
-                ? new ClusterException(ErrorCode.BAD_REQUEST, text)
-                : new ClusterException(ErrorCode.BAD_REQUEST, text, cause);
+    private static ClusterException bad(String path, String why, Exception cause) {
+        return new ClusterException(ErrorCode.BAD_REQUEST, "invalid path \"" + path + "\": " + why, cause);
     }
 }

@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
-import org.pinion.ipfsconnector.embedded.pinstore.Trail;
-import org.pinion.ipfsconnector.embedded.pinstore.Trail.Step;
 import org.pinion.ipfsconnector.embedded.rows.DagPbLeaf;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.dag.UnknownCodecException;
+import org.pinion.ipld.dag.walk.DagStep;
+import org.pinion.ipld.dag.walk.DagTraversal;
+import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.libp2p.api.BlockExchange;
@@ -66,8 +67,8 @@ public final class PinWalk {
     private final AtomicInteger walks;
     private final BooleanSupplier cancelled;
     private final HeldBlocks kept;
-    private final Trail trail = new Trail(this::linksOf);
-    private final Map<Step, CompletableFuture<byte[]>> wanted = new HashMap<>();
+    private final DagTraversal<DagStep> traversal = DagTraversal.reloading(step -> step.children(linksOf(step.cid())));
+    private final Map<DagStep, CompletableFuture<byte[]>> wanted = new HashMap<>();
     /** Bounded by the number of wants, plus a wake-up entry. */
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
 
@@ -78,7 +79,7 @@ public final class PinWalk {
     private long searchAfterNanos = FIRST_SEARCH_NANOS;
 
     private record Arrival(
-            @Nullable Step step,
+            @Nullable DagStep step,
             byte @Nullable [] data,
             @Nullable Throwable failure) {}
 
@@ -139,14 +140,14 @@ public final class PinWalk {
         walks.incrementAndGet();
         try {
             progress();
-            visit(new Step(root, depth, 0));
+            visit(new DagStep(root, depth, 0));
             boolean asking = true;
             while (!cancelled.getAsBoolean()) {
                 takeArrivals();
                 // wants are sent in batches, because a message for each would wake threads on both sides
                 int window = window();
                 asking = wanted.size() < window && (asking || wanted.size() <= window * 3 / 4);
-                Step step = asking ? trail.next() : null;
+                DagStep step = asking ? traversal.next() : null;
                 if (step != null) {
                     visit(step);
                 } else if (wanted.isEmpty()) {
@@ -170,7 +171,7 @@ public final class PinWalk {
         return (int) Math.max(MIN_WANTS, Math.min(MAX_WANTS, share / usual));
     }
 
-    private void visit(Step step) {
+    private void visit(DagStep step) {
         Cid cid = step.cid();
         Multihash hash = cid.multihash();
         if (limitsDepth && step.level() >= DagLinks.MAX_DEPTH) {
@@ -201,14 +202,22 @@ public final class PinWalk {
             if (data == null) {
                 want(step);
             } else {
-                trail.enter(step, links(cid, data));
+                descend(step, data);
             }
         }
     }
 
-    private void enter(Step step, byte[] data) {
+    private void enter(DagStep step, byte[] data) {
         if (step.depth() != 0 && !DagPbLeaf.is(step.cid(), data)) {
-            trail.enter(step, links(step.cid(), data));
+            descend(step, data);
+        }
+    }
+
+    private void descend(DagStep step, byte[] data) {
+        try {
+            traversal.enter(step, step.children(links(step.cid(), data)));
+        } catch (DagWalkException e) {
+            throw new ClusterException(ErrorCode.TOO_LARGE, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -242,7 +251,7 @@ public final class PinWalk {
                 ErrorCode.BAD_REQUEST, PinErrors.MALFORMED_BLOCK + " " + cid + ": " + cause.getMessage(), cause);
     }
 
-    private void want(Step step) {
+    private void want(DagStep step) {
         if (wanted.containsKey(step)) {
             return;
         }
@@ -298,9 +307,9 @@ public final class PinWalk {
 
     private void take(List<Arrival> all) {
         List<Block> blocks = new ArrayList<>();
-        List<Step> nodes = new ArrayList<>();
+        List<DagStep> nodes = new ArrayList<>();
         for (Arrival arrival : all) {
-            Step step = arrival.step();
+            DagStep step = arrival.step();
             if (step == null || wanted.remove(step) == null) {
                 continue;
             }

@@ -21,10 +21,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
-import org.pinion.ipfsconnector.embedded.pinstore.Trail.Step;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.dag.walk.DagStep;
+import org.pinion.ipld.dag.walk.DagTraversal;
+import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
@@ -96,8 +98,9 @@ public final class PinScan {
         opaque = null;
         oddity = null;
         codecFault = null;
-        Trail trail = new Trail(cid -> links(cid, store.get(cid)));
-        for (Step step = new Step(root.cid(), root.depth(), 0); step != null; step = trail.next()) {
+        DagTraversal<DagStep> traversal =
+                DagTraversal.reloading(at -> at.children(links(at.cid(), store.get(at.cid()))));
+        for (DagStep step = new DagStep(root.cid(), root.depth(), 0); step != null; step = traversal.next()) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, "the walk of pin " + root.cid() + " was interrupted");
             }
@@ -107,8 +110,8 @@ public final class PinScan {
             }
             List<Cid> children = visit(step);
             try {
-                trail.enter(step, children);
-            } catch (ClusterException tooManyBranches) {
+                traversal.enter(step, step.children(children));
+            } catch (DagWalkException tooManyBranches) {
                 opaque = step.cid();
             }
         }
@@ -120,7 +123,7 @@ public final class PinScan {
     }
 
     /** Returns the links to follow. */
-    private List<Cid> visit(Step step) {
+    private List<Cid> visit(DagStep step) {
         Cid cid = step.cid();
         Multihash hash = cid.multihash();
         boolean descends = step.depth() != 0 && cid.codec() != Cid.RAW;
