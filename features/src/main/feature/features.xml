@@ -1,36 +1,36 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  A feature per component, named pinion-<type>-<implementation>, third-party features, and profiles: `pinion` has
-  everything, `pinion-minimal` and `pinion-follower` what their names say. The distribution boots the features that `pinion`
-  names, each by itself, so that each can be uninstalled by itself.
+  One feature for each component (pinion-<type>-<implementation>) and for each third-party library, and the profiles
+  `pinion`, `pinion-minimal` and `pinion-follower`. The distribution boots the features that `pinion` lists one by one, so
+  that each can be uninstalled by itself.
 
-  A feature names the features whose services its bundles cannot do without; what comes and goes is not among them. Each
-  one verifies alone.
+  A feature depends on the features that provide the mandatory services of its bundles, not on components that can be
+  swapped. The build verifies that each feature resolves alone. Every feature has a description, which feature:list shows.
 
-  Start levels: 40 libraries, 50 values and contracts, 60 configuration and supervision, 70 providers, 80 the front (APIs),
-  90 the shell, so that the APIs answer as soon as what they need is there.
+  Start levels: 40 libraries, 50 values and contracts, 60 configuration and supervision, 70 providers, 80 the APIs, 90 the
+  shell, so that the APIs respond as early as possible.
 -->
 <features name="pinion-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
 
   <!-- third party -->
-  <feature name="pinion-bouncycastle" version="${bouncycastle.version}">
+  <feature name="pinion-bouncycastle" description="Bouncy Castle: ciphers, hashes and curves that the JDK lacks" version="${bouncycastle.version}">
     <bundle start-level="40" dependency="true">mvn:org.bouncycastle/bcprov-jdk18on/${bouncycastle.version}</bundle>
   </feature>
-  <feature name="pinion-bouncycastle-pkix" version="${bouncycastle.version}">
+  <feature name="pinion-bouncycastle-pkix" description="Bouncy Castle PKIX: reads PEM certificates and keys" version="${bouncycastle.version}">
     <feature>pinion-bouncycastle</feature>
     <bundle start-level="40" dependency="true">mvn:org.bouncycastle/bcutil-jdk18on/${bouncycastle.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.bouncycastle/bcpkix-jdk18on/${bouncycastle.version}</bundle>
   </feature>
-  <feature name="pinion-jackson" version="${jackson.version}">
+  <feature name="pinion-jackson" description="Jackson's streaming JSON parser and generator" version="${jackson.version}">
     <bundle start-level="40" dependency="true">mvn:com.fasterxml.jackson.core/jackson-core/${jackson.version}</bundle>
   </feature>
-  <feature name="pinion-msgpack" version="${msgpack.version}">
+  <feature name="pinion-msgpack" description="MessagePack, the encoding of RPC calls and metrics" version="${msgpack.version}">
     <bundle start-level="40" dependency="true">mvn:org.msgpack/msgpack-core/${msgpack.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-boringssl" version="${project.version}">
+  <feature name="pinion-libp2p-boringssl" description="BoringSSL for libp2p TLS connections on Linux" version="${project.version}">
     <bundle start-level="40">mvn:org.pinion/org.pinion.libp2p.boringssl/${project.version}</bundle>
   </feature>
-  <feature name="pinion-netty" version="${netty.version}">
+  <feature name="pinion-netty" description="Netty, the socket layer of libp2p" version="${netty.version}">
     <!-- Netty's handlers are wired to it only if it is there before them. -->
     <feature>pinion-libp2p-boringssl</feature>
     <bundle start-level="40" dependency="true">mvn:io.netty/netty-common/${netty.version}</bundle>
@@ -43,10 +43,10 @@
     <bundle start-level="40" dependency="true">mvn:io.netty/netty-codec-http/${netty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:io.netty/netty-handler/${netty.version}</bundle>
   </feature>
-  <feature name="pinion-protobuf" version="${protobuf.version}">
+  <feature name="pinion-protobuf" description="Protocol Buffers runtime" version="${protobuf.version}">
     <bundle start-level="40" dependency="true">mvn:com.google.protobuf/protobuf-java/${protobuf.version}</bundle>
   </feature>
-  <feature name="pinion-jetty" version="${jetty.version}">
+  <feature name="pinion-jetty" description="Jetty's I/O and HTTP libraries" version="${jetty.version}">
     <feature>pinion-scr</feature>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-util/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-io/${jetty.version}</bundle>
@@ -54,14 +54,14 @@
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty.http2/jetty-http2-hpack/${jetty.version}</bundle>
     <bundle start-level="45">mvn:org.pinion/org.pinion.api.http2/${project.version}</bundle>
   </feature>
-  <feature name="pinion-jetty-client" version="${jetty.version}">
+  <feature name="pinion-jetty-client" description="Jetty HTTP client" version="${jetty.version}">
     <feature>pinion-jetty</feature>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-alpn-client/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty.compression/jetty-compression-common/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty.compression/jetty-compression-gzip/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-client/${jetty.version}</bundle>
   </feature>
-  <feature name="pinion-jetty-server" version="${jetty.version}">
+  <feature name="pinion-jetty-server" description="Jetty HTTP/1.1 and HTTP/2 server" version="${jetty.version}">
     <feature>pinion-jetty</feature>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-server/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-alpn-server/${jetty.version}</bundle>
@@ -71,11 +71,11 @@
   </feature>
 
   <!-- Karaf's own, without what a headless peer never uses, and started after everything else. -->
-  <feature name="pinion-scr" version="${karaf.version}">
+  <feature name="pinion-scr" description="Felix SCR, the runtime of Declarative Services" version="${karaf.version}">
     <bundle start-level="30" dependency="true">mvn:org.osgi/org.osgi.service.component/1.5.1</bundle>
     <bundle start-level="30">mvn:org.apache.felix/org.apache.felix.scr/2.2.6</bundle>
   </feature>
-  <feature name="pinion-shell" version="${karaf.version}">
+  <feature name="pinion-shell" description="Karaf's shell with its bundle, config, feature, log, service and system commands" version="${karaf.version}">
     <library export="true" delegate="true" type="boot">mvn:org.apache.karaf.jaas/org.apache.karaf.jaas.boot/${karaf.version}</library>
     <bundle start-level="90">mvn:org.jline/jline/${jline.version}</bundle>
     <bundle start-level="90">mvn:org.apache.karaf.shell/org.apache.karaf.shell.core/${karaf.version}</bundle>
@@ -90,7 +90,7 @@
   </feature>
 
   <!-- values and contracts -->
-  <feature name="pinion-contracts" version="${project.version}">
+  <feature name="pinion-contracts" description="The Java interfaces and value types that components are written against" version="${project.version}">
     <feature>pinion-scr</feature>
     <feature>pinion-bouncycastle</feature>
     <feature>pinion-protobuf</feature>
@@ -101,69 +101,69 @@
   </feature>
 
   <!-- components; a capability names services that a bundle registers without the component runtime -->
-  <feature name="pinion-exec" version="${project.version}">
+  <feature name="pinion-exec" description="The bounded thread pools and timers of all components" version="${project.version}">
     <feature>pinion-contracts</feature>
     <bundle start-level="55">mvn:org.pinion/org.pinion.exec/${project.version}</bundle>
   </feature>
-  <feature name="pinion-json" version="${project.version}">
+  <feature name="pinion-json" description="The JSON codec of pins" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-jackson</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.json/${project.version}</bundle>
   </feature>
-  <feature name="pinion-config" version="${project.version}">
+  <feature name="pinion-config" description="Reads and validates service.json, and applies changes to the running peer" version="${project.version}">
     <feature>pinion-exec</feature>
     <feature>pinion-jackson</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.config/${project.version}</bundle>
     <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.ClusterConfig,org.pinion.spi.config.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets"</capability>
   </feature>
-  <feature name="pinion-events" version="${project.version}">
-    <feature>pinion-exec</feature>
+  <feature name="pinion-events" description="The event log that bundles publish to and read" version="${project.version}">
+    <feature>pinion-config</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.events/${project.version}</bundle>
   </feature>
-  <feature name="pinion-supervision" version="${project.version}">
+  <feature name="pinion-supervision" description="Reports the state of components, and stops a peer that cannot start" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.supervision/${project.version}</bundle>
   </feature>
-  <feature name="pinion-datastore-rocksdb-engine" version="${project.version}">
+  <feature name="pinion-datastore-rocksdb-engine" description="RocksDB with its native libraries" version="${project.version}">
     <bundle start-level="40">mvn:org.pinion/org.pinion.datastore.rocksdb-engine/${project.version}</bundle>
   </feature>
-  <feature name="pinion-datastore-rocksdb" version="${project.version}">
+  <feature name="pinion-datastore-rocksdb" description="Datastore on RocksDB (the default)" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-datastore-rocksdb-engine</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.datastore.rocksdb/${project.version}</bundle>
   </feature>
-  <feature name="pinion-datastore-mvstore" version="${project.version}">
+  <feature name="pinion-datastore-mvstore" description="Datastore on H2 MVStore, in pure Java" version="${project.version}">
     <feature>pinion-config</feature>
     <bundle start-level="40" dependency="true">mvn:com.h2database/h2-mvstore/${h2.version}</bundle>
     <bundle start-level="70">mvn:org.pinion/org.pinion.datastore.mvstore/${project.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-quic" version="${project.version}">
+  <feature name="pinion-libp2p-quic" description="The QUIC codec of libp2p with its native libraries" version="${project.version}">
     <feature>pinion-netty</feature>
     <bundle start-level="40">mvn:org.pinion/org.pinion.libp2p.quic/${project.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-host" version="${project.version}">
+  <feature name="pinion-libp2p-host" description="The libp2p host: transports, encryption, multiplexing and NAT traversal" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-libp2p-quic</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.libp2p.host/${project.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-gossipsub" version="${project.version}">
+  <feature name="pinion-libp2p-gossipsub" description="GossipSub, publish and subscribe between peers" version="${project.version}">
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.libp2p.gossipsub/${project.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-bitswap" version="${project.version}">
+  <feature name="pinion-libp2p-bitswap" description="Bitswap, the block exchange of IPFS" version="${project.version}">
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.libp2p.bitswap/${project.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-kad" version="${project.version}">
+  <feature name="pinion-libp2p-kad" description="The Kademlia DHT for peer and content routing" version="${project.version}">
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.libp2p.kad/${project.version}</bundle>
   </feature>
-  <feature name="pinion-libp2p-mdns" version="${project.version}">
+  <feature name="pinion-libp2p-mdns" description="Peer discovery on the local network by multicast DNS" version="${project.version}">
     <feature>pinion-exec</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.libp2p.mdns/${project.version}</bundle>
   </feature>
-  <feature name="pinion-cluster" version="${project.version}">
+  <feature name="pinion-cluster" description="The core of a peer: pinning, allocation, membership, status and health" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-libp2p-host</feature>
@@ -171,83 +171,83 @@
     <bundle start-level="75">mvn:org.pinion/org.pinion.cluster/${project.version}</bundle>
     <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.libp2p.api.Host,org.pinion.libp2p.api.PubSub"</capability>
   </feature>
-  <feature name="pinion-rpc" version="${project.version}">
+  <feature name="pinion-rpc" description="Remote procedure calls between cluster peers" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-msgpack</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.rpc/${project.version}</bundle>
   </feature>
-  <feature name="pinion-state" version="${project.version}">
+  <feature name="pinion-state" description="The pin set with its indexes, export and import" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-json</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.state/${project.version}</bundle>
   </feature>
-  <feature name="pinion-consensus-common" version="${project.version}">
+  <feature name="pinion-consensus-common" description="The library that the consensus components share" version="${project.version}">
     <feature>pinion-contracts</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.consensus.common/${project.version}</bundle>
   </feature>
-  <feature name="pinion-consensus-crdt" version="${project.version}">
+  <feature name="pinion-consensus-crdt" description="CRDT consensus: eventually consistent, writable without a quorum" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-consensus-common</feature>
     <feature>pinion-libp2p-bitswap</feature>
     <feature>pinion-state</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.consensus.crdt/${project.version}</bundle>
   </feature>
-  <feature name="pinion-consensus-raft" version="${project.version}">
+  <feature name="pinion-consensus-raft" description="Raft consensus: linearizable writes that need a quorum" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-consensus-common</feature>
     <feature>pinion-state</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.consensus.raft/${project.version}</bundle>
   </feature>
-  <feature name="pinion-pintracker-common" version="${project.version}">
+  <feature name="pinion-pintracker-common" description="The library that the pin trackers share" version="${project.version}">
     <feature>pinion-contracts</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.pintracker.common/${project.version}</bundle>
   </feature>
-  <feature name="pinion-pintracker-stateless" version="${project.version}">
+  <feature name="pinion-pintracker-stateless" description="The default pin tracker, which reads pin status from the pin set and the datastore" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-pintracker-common</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.pintracker.stateless/${project.version}</bundle>
   </feature>
-  <feature name="pinion-pintracker-map" version="${project.version}">
+  <feature name="pinion-pintracker-map" description="The pin tracker that keeps the status of every pin in memory" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-pintracker-common</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.pintracker.map/${project.version}</bundle>
   </feature>
-  <feature name="pinion-monitor-pubsubmon" version="${project.version}">
+  <feature name="pinion-monitor-pubsubmon" description="Exchanges metrics between peers and raises alerts when they expire" version="${project.version}">
     <feature>pinion-exec</feature>
     <feature>pinion-msgpack</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.monitor.pubsubmon/${project.version}</bundle>
   </feature>
-  <feature name="pinion-informer-disk" version="${project.version}">
+  <feature name="pinion-informer-disk" description="Informer that reports the free space or the size of the IPFS repository" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.informer.disk/${project.version}</bundle>
   </feature>
-  <feature name="pinion-informer-numpin" version="${project.version}">
+  <feature name="pinion-informer-numpin" description="Informer that reports the number of pins" version="${project.version}">
     <feature>pinion-contracts</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.informer.numpin/${project.version}</bundle>
   </feature>
-  <feature name="pinion-informer-pinqueue" version="${project.version}">
+  <feature name="pinion-informer-pinqueue" description="Informer that reports the length of the pin queue" version="${project.version}">
     <feature>pinion-contracts</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.informer.pinqueue/${project.version}</bundle>
   </feature>
-  <feature name="pinion-informer-tags" version="${project.version}">
+  <feature name="pinion-informer-tags" description="Informer that reports the peer's tags, such as its region" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-jackson</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.informer.tags/${project.version}</bundle>
   </feature>
-  <feature name="pinion-allocator-balanced" version="${project.version}">
+  <feature name="pinion-allocator-balanced" description="Allocator that spreads replicas across tags and ranks peers by their metrics" version="${project.version}">
     <feature>pinion-contracts</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.allocator.balanced/${project.version}</bundle>
   </feature>
-  <feature name="pinion-ipfsconnector-ipfshttp" version="${project.version}">
+  <feature name="pinion-ipfsconnector-ipfshttp" description="Connector to a Kubo node through its RPC API" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-jetty-client</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.ipfsconnector.ipfshttp/${project.version}</bundle>
   </feature>
-  <feature name="pinion-ipfsconnector-embedded" version="${project.version}">
+  <feature name="pinion-ipfsconnector-embedded" description="The embedded IPFS node" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-libp2p-host</feature>
@@ -256,80 +256,80 @@
     <feature>pinion-jackson</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.ipfsconnector.embedded/${project.version}</bundle>
   </feature>
-  <feature name="pinion-adder" version="${project.version}">
+  <feature name="pinion-adder" description="Adds files, directories and CAR files to the cluster" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.adder/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-server" version="${project.version}">
+  <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
     <feature>pinion-jetty-server</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.server/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-restapi" version="${project.version}">
+  <feature name="pinion-api-restapi" description="The cluster REST API" version="${project.version}">
     <feature>pinion-api-server</feature>
     <feature>pinion-json</feature>
     <feature>pinion-events</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.restapi/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-pinsvcapi" version="${project.version}">
+  <feature name="pinion-api-pinsvcapi" description="The IPFS Pinning Service API" version="${project.version}">
     <feature>pinion-api-server</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.pinsvcapi/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-webui" version="${project.version}">
+  <feature name="pinion-api-webui" description="The web console" version="${project.version}">
     <feature>pinion-api-restapi</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.webui/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-common" version="${project.version}">
+  <feature name="pinion-api-common" description="The library that the gateway and the Kubo RPC API share" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-jackson</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.common/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-gateway" version="${project.version}">
+  <feature name="pinion-api-gateway" description="The IPFS HTTP gateway of the embedded node" version="${project.version}">
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-kuborpc" version="${project.version}">
+  <feature name="pinion-api-kuborpc" description="The Kubo RPC API of the embedded node, together with the gateway" version="${project.version}">
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-api-gateway</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.kuborpc/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-ipfsproxy" version="${project.version}">
+  <feature name="pinion-api-ipfsproxy" description="The IPFS proxy, which turns pin requests to Kubo into cluster pins" version="${project.version}">
     <feature>pinion-api-server</feature>
     <feature>pinion-jetty-client</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.ipfsproxy/${project.version}</bundle>
   </feature>
-  <feature name="pinion-observations-metrics" version="${project.version}">
+  <feature name="pinion-observations-metrics" description="The Prometheus metrics endpoint" version="${project.version}">
     <feature>pinion-api-server</feature>
     <bundle start-level="90">mvn:org.pinion/org.pinion.observations.metrics/${project.version}</bundle>
   </feature>
-  <feature name="pinion-observations-tracing" version="${project.version}">
+  <feature name="pinion-observations-tracing" description="Exports traces to an OpenTelemetry collector" version="${project.version}">
     <feature>pinion-config</feature>
     <bundle start-level="90">mvn:org.pinion/org.pinion.observations.tracing/${project.version}</bundle>
   </feature>
-  <feature name="pinion-client" version="${project.version}">
+  <feature name="pinion-client" description="The Java client of the REST API" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-json</feature>
     <feature>pinion-jetty-client</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.client/${project.version}</bundle>
   </feature>
-  <feature name="pinion-cli-catalogue" version="${project.version}">
+  <feature name="pinion-cli-catalogue" description="The commands that ipfs-cluster-ctl and the shell share" version="${project.version}">
     <feature>pinion-client</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.cli.catalogue/${project.version}</bundle>
   </feature>
-  <feature name="pinion-cli-shell" version="${project.version}">
-    <feature>pinion-exec</feature>
+  <feature name="pinion-cli-shell" description="The cluster:* commands, and the socket for ipfs-cluster-service shell" version="${project.version}">
+    <feature>pinion-events</feature>
     <feature>pinion-shell</feature>
     <feature>pinion-cli-catalogue</feature>
     <bundle start-level="90">mvn:org.pinion/org.pinion.cli.shell/${project.version}</bundle>
   </feature>
 
   <!-- profiles -->
-  <feature name="pinion-minimal" description="A cluster peer with its IPFS node inside and the REST API" version="${project.version}">
+  <feature name="pinion-minimal" description="A cluster peer with CRDT consensus, the embedded IPFS node and the REST API" version="${project.version}">
     <feature>pinion-exec</feature>
     <feature>pinion-config</feature>
     <feature>pinion-supervision</feature>
@@ -353,7 +353,7 @@
     <feature>pinion-api-restapi</feature>
   </feature>
 
-  <feature name="pinion-follower" description="A peer that follows a cluster of others, with its IPFS node inside or beside it" version="${project.version}">
+  <feature name="pinion-follower" description="A follower peer with the embedded IPFS node or Kubo" version="${project.version}">
     <feature>pinion-minimal</feature>
     <feature>pinion-libp2p-kad</feature>
     <feature>pinion-libp2p-mdns</feature>
