@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.pinion.itests.bench.FetchBench.Transport;
 import org.pinion.itests.testkit.Await;
@@ -37,6 +38,7 @@ import org.pinion.itests.testkit.TestPeer;
  */
 public final class Bench {
     private static final List<String> PARTS = List.of(
+            "content",
             "small",
             "pins",
             "large",
@@ -71,15 +73,23 @@ public final class Bench {
         this.folder = folder;
     }
 
-    /** Runs everything in a folder of its own, which is removed afterwards. */
+    /** Runs the named parts, or all, in a folder that is removed afterwards. {@code -Dname=value} sets a system property. */
     public static void main(String[] arguments) throws Exception {
+        List<String> wanted = new ArrayList<>();
+        for (String argument : arguments) {
+            int equals = argument.indexOf('=');
+            if (argument.startsWith("-D") && equals > 0) {
+                System.setProperty(argument.substring(2, equals), argument.substring(equals + 1));
+            } else {
+                wanted.add(argument);
+            }
+        }
         Program.distribution(); // says at once what to do when there is none
         Path folder = Files.createTempDirectory("pinion-bench");
         try {
             Bench bench = new Bench(folder);
             makeArchives(folder);
-            List<String> wanted = arguments.length == 0 ? PARTS : List.of(arguments);
-            for (String part : wanted) {
+            for (String part : wanted.isEmpty() ? PARTS : wanted) {
                 bench.run(part);
             }
             bench.table.print(System.out);
@@ -92,6 +102,7 @@ public final class Bench {
 
     private void run(String part) throws Exception {
         switch (part) {
+            case "content" -> new ContentBench(folder.resolve("content")).run(table);
             case "small" -> small();
             case "pins" -> new PinBench(folder.resolve("pins"), table).run();
             case "large" -> large();
@@ -257,6 +268,15 @@ public final class Bench {
             throw new IllegalStateException(failed);
         }
         return (System.nanoTime() - start) / 1e9;
+    }
+
+    /** Runs some work in a new thread that does not keep the JVM alive. */
+    static CompletableFuture<Double> inThread(Work work) {
+        return CompletableFuture.supplyAsync(() -> seconds(work), task -> {
+            Thread thread = new Thread(task);
+            thread.setDaemon(true);
+            thread.start();
+        });
     }
 
     static double median(int times, Measurement measurement) throws Exception {

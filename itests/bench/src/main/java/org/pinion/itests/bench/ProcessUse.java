@@ -16,10 +16,12 @@ package org.pinion.itests.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** Memory and processor time of a process; the memory as Linux counts it. */
 final class ProcessUse {
     private static final double KILOBYTES_PER_MEGABYTE = 1024;
+    private static final double TICKS_PER_SECOND = 100;
 
     private ProcessUse() {}
 
@@ -30,6 +32,18 @@ final class ProcessUse {
                         .orElseThrow(() -> new IllegalStateException("no processor time of process " + pid))
                         .toNanos()
                 / 1e9;
+    }
+
+    /** The CPU seconds of this process and of the commands that it has run to their end. */
+    static double clientCpuSeconds() throws IOException {
+        String stat = Files.readString(Path.of("/proc/self/stat"));
+        // utime, stime, cutime and cstime are the 12th to 15th field after the command's name
+        return Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
+                        .skip(11)
+                        .limit(4)
+                        .mapToLong(Long::parseLong)
+                        .sum()
+                / TICKS_PER_SECOND;
     }
 
     /** A field of {@code /proc/<pid>/status} in MB. */

@@ -16,7 +16,7 @@ package org.pinion.itests.bench;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Random;
+import java.util.SplittableRandom;
 
 /** Files of bytes that nothing can compress. */
 final class RandomFile {
@@ -27,7 +27,7 @@ final class RandomFile {
     /** Makes a file; it is on disk when this returns, so that its writing is no part of what is measured. */
     static Path make(Path file, int megabytes, long seed) throws IOException {
         byte[] block = new byte[MEGABYTE];
-        Random random = new Random(seed);
+        SplittableRandom random = new SplittableRandom(seed);
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             for (int i = 0; i < megabytes; i++) {
                 random.nextBytes(block);

@@ -21,6 +21,7 @@ import java.util.Locale;
 /** Rows of figures, printed as they come and again at the end. */
 final class Table {
     private final List<String> rows = new ArrayList<>();
+    private final List<String> sections = new ArrayList<>();
 
     void row(String what, String unit, double value) {
         String number = String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.3f", value);
@@ -29,7 +30,17 @@ final class Table {
         System.err.println(row);
     }
 
+    /** Adds finished lines, such as a table with other columns. */
+    void section(List<String> lines) {
+        sections.addAll(lines);
+        sections.add("");
+    }
+
     void print(PrintStream out) {
+        sections.forEach(out::println);
+        if (rows.isEmpty()) {
+            return;
+        }
         out.printf(Locale.ROOT, "| %-50s | %12s | %-7s |%n", "work", "figure", "unit");
         out.println("|" + "-".repeat(52) + "|" + "-".repeat(14) + "|" + "-".repeat(9) + "|");
         rows.forEach(out::println);
