@@ -67,6 +67,7 @@ public final class Program {
             command.getCommandSpec()
                     .addOption(CommandLine.Model.OptionSpec.builder("--help", "-h")
                             .description("show help")
+                            .usageHelp(true)
                             .type(boolean.class)
                             .build());
         }
