@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /** The playbooks of etc/deploy/ansible, run on a server. */
@@ -75,7 +76,9 @@ class AnsibleTest {
                 cp -r /mnt/ansible /root/ansible
                 cd /root/ansible
                 cat >hosts.yml <<'END'
-                """ + DeployingPage.commands("Many servers with Ansible") + """
+                """
+                                + ManualSection.of("deploy/ansible.md", "Many servers with Ansible")
+                                        .block(0) + """
                 END
                 cat >more.yml <<END
                 dist_url: file:///mnt/dist
@@ -125,7 +128,9 @@ class AnsibleTest {
     /** One story, with the inventory that the page about it gives. */
     @Test
     void aPeerIsInstalledConfiguredUpgradedAndRemoved() {
-        debian().run(ROOT, """
+        debian().run(
+                        ROOT,
+                        """
                 cp -r /mnt/etc/deploy/ansible /root/ansible
                 cd /root/ansible
                 mkdir /srv/dist
@@ -134,7 +139,9 @@ class AnsibleTest {
                 version=${archive#*/pinion-}
                 version=${version%%-linux-*}
                 cat >hosts.yml <<'END'
-                """ + DeployingPage.commands("Many servers with Ansible") + """
+                """
+                                + ManualSection.of("deploy/ansible.md", "Many servers with Ansible")
+                                        .block(0) + """
                 END
                 # this server is the first; how others reach the second is known, and nobody has heard of the third
                 mkdir host_vars group_vars

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.ManualSection;
 
 /** Containers of the image, started with the commands of the page about them. */
 @EnabledIfSystemProperty(
@@ -44,7 +45,8 @@ class ComposeTest {
 
     @Test
     void aContainerServesIsHealthyStopsWhenAskedAndKeepsItsVolume() {
-        String run = DeployingPage.commands("Containers")
+        String run = ManualSection.of("deploy/containers.md", "Containers")
+                .block(0)
                 .lines()
                 .dropWhile(line -> !line.startsWith("docker run "))
                 .collect(Collectors.joining("\n"));
@@ -74,7 +76,8 @@ class ComposeTest {
     @Test
     void threeContainersFindEachOtherAndPin() {
         assertThat(containers
-                        .run(DeployingPage.commands("Several containers") + """
+                        .run(ManualSection.of("deploy/containers.md", "Several containers")
+                                        .block(0) + """
                                 compose() { docker compose --file etc/deploy/docker/compose.yaml "$@"; }
                                 trap 'compose down --volumes >&2' EXIT
                                 for i in {1..120}; do

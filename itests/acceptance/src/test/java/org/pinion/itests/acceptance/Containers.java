@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /**
@@ -57,7 +58,8 @@ final class Containers {
     /** Builds the image as the page says; empty, after a line that says why, where that cannot be. */
     static Optional<Containers> in(Path work) {
         Containers containers = new Containers(work);
-        String build = DeployingPage.commands("Containers")
+        String build = ManualSection.of("deploy/containers.md", "Containers")
+                .block(0)
                 .lines()
                 .filter(line -> line.startsWith("docker build "))
                 .collect(Collectors.joining());

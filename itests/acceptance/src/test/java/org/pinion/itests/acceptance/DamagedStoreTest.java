@@ -51,17 +51,21 @@ class DamagedStoreTest {
 
     @Test
     void aPeerWithMissingFilesRefusesToStartAndGetsItsContentBackAfterSalvage() throws Exception {
-        try (TestCluster cluster = TestCluster.of(2, folder, json -> {})) {
+        try (TestCluster cluster = TestCluster.of(2, folder, NodeContent::enableReading)) {
             cluster.peer(1).startWithoutWaiting();
             TestPeer peer = cluster.peer(0).start();
             Path store = peer.folder().resolve("pinion/data/rocksdb");
             String cid = add(peer, 1, 12 << 20);
             cluster.awaitStatus(peer, cid, "pinned", 2);
+            NodeContent text = NodeContent.add(peer, "large enough for a pack\n".repeat(20_000), "--wait");
+            text.awaitOn(cluster.peers());
             peer.stop();
+            Runbook runbook = new Runbook(List.of(peer));
 
             Files.delete(store.resolve("CURRENT"));
             assertRefusedUntouched(peer, store, "CURRENT is missing");
-            assertThat(peer.service("salvage").expectSuccess()).contains("CURRENT names MANIFEST-", "datastore: fine");
+            assertThat(runbook.run("operate/disk-faults.md", "Salvage").get(0))
+                    .contains("CURRENT names MANIFEST-", "datastore: fine");
 
             Path away = Files.move(store.resolve("packs"), folder.resolve("away"));
             assertRefusedUntouched(peer, store, "packs/1.pack");
@@ -69,9 +73,11 @@ class DamagedStoreTest {
 
             peer.start();
             cluster.awaitStatus(peer, cid, "pinned", 2);
+            text.awaitOn(List.of(peer));
             add(peer, 2, 12 << 20);
             peer.stop();
-            assertThat(peer.service("state", "verify", "--dry-run", "--blocks").expectSuccess())
+            assertThat(runbook.run("operate/disk-faults.md", "Verify a stopped peer")
+                            .get(0))
                     .contains("datastore: fine");
             assertThat(DiskFaults.fingerprint(store.resolve("packs")).keySet())
                     .isNotEmpty()

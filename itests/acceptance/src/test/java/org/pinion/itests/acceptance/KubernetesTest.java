@@ -32,6 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -170,7 +171,9 @@ class KubernetesTest {
         Optional<Containers> containers = Containers.in(folder);
         assumeTrue(containers.isPresent(), "no containers here");
         copyFunctions(folder);
-        String commands = DeployingPage.commands("Kubernetes").replace("etc/deploy/kubernetes", "kubernetes");
+        String commands = ManualSection.of("deploy/kubernetes.md", "Deploy three peers")
+                .block(0)
+                .replace("etc/deploy/kubernetes", "kubernetes");
         String said = containers.get().run("""
                 . "$WORK/kubernetes.sh"
                 cp -r "$ROOT/etc/deploy/kubernetes" .

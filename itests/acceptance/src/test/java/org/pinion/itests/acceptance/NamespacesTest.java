@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /**
@@ -88,7 +89,8 @@ class NamespacesTest {
     @Test
     void aPodJoinsThroughAnyPeer() throws Exception {
         assumeTrue(run("command -v kubectl").exitCode() == 0, "needs kubectl");
-        String secret = DeployingPage.commands("Kubernetes")
+        String secret = ManualSection.of("deploy/kubernetes.md", "Deploy three peers")
+                .block(0)
                 .replace("kubectl apply -k etc/deploy/kubernetes/base", "")
                 .replace("etc/deploy/kubernetes", "kubernetes");
         run("PATH='" + Program.distribution().resolve("bin") + "':$PATH\ncp -r '" + DEPLOY.resolve("kubernetes")

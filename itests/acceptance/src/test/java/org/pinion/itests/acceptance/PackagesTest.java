@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /** What ./pinion package makes, installed on a system without Java. */
@@ -105,7 +106,11 @@ class PackagesTest {
 
     @Test
     void theArchiveWithARuntimeNeedsNothingButSystemd() {
-        assertThat(debian().run(PACKAGES, "cd /mnt\n" + DeployingPage.commands("Any server with systemd") + """
+        assertThat(debian().run(
+                                PACKAGES,
+                                "cd /mnt\n"
+                                        + ManualSection.of("deploy/systemd.md", "Any server with systemd")
+                                                .block(0) + """
                 echo hello >/tmp/hello
                 ipfs-cluster-ctl status "$(ipfs-cluster-ctl add -Q --wait /tmp/hello)"
                 """)
@@ -115,9 +120,13 @@ class PackagesTest {
 
     @Test
     void theDebianPackageBringsUserServiceManualAndCompletionAndLeavesThePins() {
-        debian().run(PACKAGES, """
+        debian().run(
+                        PACKAGES,
+                        """
                 cd /mnt
-                """ + DeployingPage.commands("A server with Debian or Ubuntu") + """
+                """
+                                + ManualSection.of("deploy/systemd.md", "A server with Debian or Ubuntu")
+                                        .block(0) + """
                 echo hello >/tmp/hello
                 cid=$(ipfs-cluster-ctl add -Q --wait /tmp/hello)
 
@@ -143,7 +152,8 @@ class PackagesTest {
     /** Its cluster is away meanwhile: a follower waits for that while it runs. */
     @Test
     void aFollowerIsAServiceThatSaysWhenItIsReady() {
-        String follow = DeployingPage.commands("A follower as a service")
+        String follow = ManualSection.of("deploy/systemd.md", "A follower as a service")
+                .block(0)
                 .replace("https://example.org/service.json", "http://127.0.0.1:8000/service.json");
         assertThat(debian().run(PACKAGES, """
                 dpkg -i /mnt/pinion_*.deb >&2

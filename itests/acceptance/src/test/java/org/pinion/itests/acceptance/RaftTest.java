@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -40,11 +40,12 @@ class RaftTest {
     @TempDir
     Path folder;
 
-    /** The change as docs/concepts/consensus.md says. */
+    /** The change, the replacement of a member and the removal are the runbooks of the manual. */
     @Test
     void peersOfAnotherConsensusChangeToRaftWithTheirContentThenJoinAndLeave() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, folder, json -> {}).start()) {
-            String first = pinsAndContentOutlive(cluster, true);
+        try (TestCluster cluster =
+                TestCluster.of(3, folder, RaftTest::configure).start()) {
+            String first = changeToRaft(cluster.peers());
             TestPeer a = cluster.peer(0);
             TestPeer b = cluster.peer(1);
             TestPeer c = cluster.peer(2);
@@ -62,11 +63,12 @@ class RaftTest {
             awaitPinned(c, second, 2);
             // the others still take it for a member that has what it once acknowledged
             remove(a.folder().resolve("raft"));
-            a.start("--bootstrap", b.clusterAddress());
+            new Runbook(List.of(b, a)).run("operate/disaster-recovery.md", "Raft: one member has lost its data");
             awaitPinned(a, second, 3);
+            new NodeContent(second, "after the leader was lost").awaitOn(List.of(a));
             awaitMembers(a, 3);
 
-            b.ctl("peers", "rm", c.id()).expectSuccess();
+            new Runbook(List.of(b, c)).run("operate/membership.md", "Remove a peer");
             assertThat(c.awaitEnd()).isZero();
             assertThat(c.folder().resolve("raft")).doesNotExist();
             assertThat(c.folder().resolve("raft.old.0/pins")).exists();
@@ -86,55 +88,33 @@ class RaftTest {
                 .contains(peer.id());
     }
 
-    /** As docs/concepts/consensus.md says. */
-    @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "the other way is the same: ./pinion test --long")
-    void pinsAndContentOutliveAChangeToCrdt() throws Exception {
-        try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
-            pinsAndContentOutlive(TestCluster.of(peers.all()), false);
-        }
+    private static void configure(ObjectNode json) {
+        NodeContent.enableReading(json);
+        json.withObject("/cluster").put("peer_watch_interval", "1s");
     }
 
-    /** Gives the last pin. */
-    private String pinsAndContentOutlive(TestCluster cluster, boolean toRaft) throws Exception {
-        TestPeer a = cluster.peer(0);
-        TestPeer b = cluster.peer(1);
-        TestPeer c = cluster.peer(2);
-        String everywhere = add(a, "content of all");
-        awaitPinned(a, everywhere, 3);
-        Path file = Files.writeString(
-                folder.resolve("alone.txt"), "content that only c has, so that nobody can give it to c");
-        String onlyHere = a.ctl("add", "-Q", "--rmin", "1", "--rmax", "1", "--allocations", c.id(), file.toString())
-                .expectSuccess()
-                .strip();
-        awaitPinned(c, onlyHere, 1);
-        cluster.peers().forEach(peer -> assertThat(peer.stop()).isZero());
+    /** Returns the CID of a pin that was made afterwards. */
+    private static String changeToRaft(List<TestPeer> peers) throws Exception {
+        TestPeer a = peers.get(0);
+        TestPeer c = peers.get(2);
+        NodeContent everywhere = NodeContent.add(a, "content of all");
+        everywhere.awaitOn(peers);
+        NodeContent only = NodeContent.add(a, "only on C", "--rmin", "1", "--rmax", "1", "--allocations", c.id());
+        only.awaitOn(List.of(c));
+        peers.forEach(peer -> assertThat(peer.stop()).isZero());
+        ManualSection change = ManualSection.of("operate/upgrades.md", "Change the consensus");
+        Runbook runbook = new Runbook(peers);
 
-        String pins = folder.resolve("pins.json").toString();
-        a.service("state", "export", "-f", pins).expectSuccess();
-        cluster.peers().forEach(peer -> peer.changeConfiguration(toRaft ? RaftPeers::underRaft : RaftTest::underCrdt));
-        a.service("state", "import", "-f", pins).expectSuccess();
-        a.start();
-        for (TestPeer other : List.of(b, c)) {
-            other.service("state", "cleanup", "-f").expectSuccess();
-            other.startWithoutWaiting(
-                    toRaft ? new String[] {"--bootstrap", a.clusterAddress(), "--leave"} : new String[0]);
-        }
-        awaitPinned(b, everywhere, 3);
-        awaitPinned(c, onlyHere, 1);
-        String after = add(b, "agreed on in the new way");
-        awaitPinned(a, after, 3);
-        return after;
-    }
+        runbook.run(change.block(0));
+        peers.forEach(peer -> Runbook.replaceSection(peer, change.block(1)));
+        // With --leave, B later leaves the cluster when it stops.
+        runbook.run(change.block(2).replace("--bootstrap", "--leave --bootstrap"));
 
-    private static void underCrdt(ObjectNode json) {
-        ObjectNode consensus = (ObjectNode) json.get("consensus");
-        consensus.remove("raft");
-        consensus.putObject("crdt").putArray("trusted_peers").add("*");
-        json.putObject("datastore").putObject("rocksdb");
+        everywhere.awaitOn(peers);
+        only.awaitOn(List.of(c));
+        NodeContent after = NodeContent.add(peers.get(1), "added under Raft");
+        after.awaitOn(peers);
+        return after.cid();
     }
 
     private static void remove(Path old) throws IOException {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -58,12 +59,12 @@ class ReplacedPinsetTest {
     void theRunbooksForAChangeToRaftAndForDisasterRecoveryKeepTheOnlyCopies() throws Exception {
         startCrdtCluster();
 
-        String pins = stopAndExport();
-        both().forEach(peer -> peer.changeConfiguration(RaftPeers::underRaft));
-        stateless.service("state", "import", "-f", pins).expectSuccess();
-        stateless.start();
-        map.service("state", "cleanup", "-f").expectSuccess();
-        map.start("--bootstrap", stateless.clusterAddress());
+        stopBoth();
+        ManualSection change = ManualSection.of("operate/upgrades.md", "Change the consensus");
+        Runbook runbook = new Runbook(both());
+        runbook.run(change.block(0));
+        both().forEach(peer -> Runbook.replaceSection(peer, change.block(1)));
+        runbook.run(change.block(2));
         assertBothHaveTheirPinsAndContent();
 
         recoverFromDisaster();
@@ -112,9 +113,7 @@ class ReplacedPinsetTest {
         }
 
         // one gets its first pin set back in the place of the second, and the other joins it with a pin of its own
-        stateless.service("state", "cleanup", "-f").expectSuccess();
-        Files.move(stateless.folder().resolve("raft.old.1"), stateless.folder().resolve("raft"));
-        stateless.start();
+        new Runbook(both()).run("operate/backup.md", "Earlier pin sets under Raft");
         map.start("--bootstrap", stateless.clusterAddress());
         for (TestPeer peer : both()) {
             assertThat(RaftPeers.pins(peer)).containsExactly(saved);
@@ -131,21 +130,14 @@ class ReplacedPinsetTest {
         assertContentSurvivesGc(map);
     }
 
-    /** As docs/operating.md describes it. */
     private void recoverFromDisaster() throws Exception {
-        String pins = stopAndExport();
-        both().forEach(peer -> peer.service("state", "cleanup", "-f").expectSuccess());
-        stateless.service("state", "import", "-f", pins).expectSuccess();
-        stateless.start();
-        map.start("--bootstrap", stateless.clusterAddress());
+        stopBoth();
+        new Runbook(both()).run("operate/disaster-recovery.md", "Rebuild the cluster from one pin set");
         assertBothHaveTheirPinsAndContent();
     }
 
-    private String stopAndExport() {
+    private void stopBoth() {
         both().forEach(peer -> assertThat(peer.stop()).isZero());
-        String pins = folder.resolve("pins.jsonl").toString();
-        stateless.service("state", "export", "-f", pins).expectSuccess();
-        return pins;
     }
 
     private void startCrdtCluster() throws Exception {

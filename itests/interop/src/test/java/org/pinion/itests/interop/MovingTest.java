@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,14 +26,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
-/** One peer's folder, run by the reference, then by us, then by the reference again. */
+/** One peer's folder, run by the reference, then by us, then by the reference again, with the commands of the migration page. */
 @ExtendWith(SharedCluster.class)
 @Order(1)
 class MovingTest {
     @Test
-    void aFolderMovesToUsAndBack() throws Exception {
+    void aFolderMovesToUsAndBack(@TempDir Path work) throws Exception {
+        ManualSection steps = ManualSection.of("deploy/migrating.md", "Migrate one peer");
         MixedCluster cluster = SharedCluster.cluster();
         List<Member> old = SharedCluster.all();
         ReferencePeer mover =
@@ -45,14 +49,20 @@ class MovingTest {
             cluster.awaitPinnedEverywhere(before);
             String id = mover.id();
             mover.stop();
+            run(mover, work, steps.block(0));
+            assertThat(work.resolve("pins.jsonl")).content().contains(before);
             Map<String, String> files = files(mover.folder());
             assertThat(files.keySet()).anyMatch(name -> name.startsWith("pebble/"));
 
+            assertThat(run(mover, work, steps.block(1) + steps.block(2))).contains("1.1.6+pinion.");
+            assertThat(steps.block(3)).isEqualTo("ipfs-cluster-service daemon\n");
             mover.start(Path.of(Program.named("ipfs-cluster-service")));
             cluster.awaitWhole();
             assertThat(mover.json("/id").path("id").asText()).isEqualTo(id);
             assertThat(mover.json("/id").path("version").asText()).contains("pinion");
             cluster.awaitPinnedEverywhere(before);
+            assertThat(run(mover, work, "PATH=/opt/pinion/bin:$PATH\n" + steps.block(4)))
+                    .contains(id, old.get(0).id());
             String during = pinnedBy(mover, "during the move");
             cluster.awaitPinnedEverywhere(during);
             assertThat(mover.delete("/pins/" + before).status()).isEqualTo(200);
@@ -70,6 +80,23 @@ class MovingTest {
             cluster.forget(mover);
         }
         cluster.awaitWhole();
+    }
+
+    /** Runs commands for a peer on a machine that has the reference's programs on its {@code PATH}. */
+    private static String run(ReferencePeer peer, Path work, String commands) {
+        String setup = """
+                set -o pipefail
+                PATH='%s':$PATH
+                ipfs-cluster-ctl() { command ipfs-cluster-ctl --host /ip4/127.0.0.1/tcp/%d "$@"; }
+                """.formatted(Binaries.referenceService().getParent(), peer.apiPort());
+        String script =
+                setup + commands.replace("/opt/pinion", Program.distribution().toString());
+        return Program.script(
+                        Duration.ofMinutes(1),
+                        Map.of("IPFS_CLUSTER_PATH", peer.folder().toString()),
+                        work,
+                        script)
+                .expectSuccess();
     }
 
     private static String pinnedBy(Member member, String text) throws Exception {

@@ -69,8 +69,13 @@ public final class TestPeer implements AutoCloseable {
 
     /** Makes the files with an embedded IPFS node, free loopback ports, short intervals, and what {@code change} does. */
     public TestPeer init(String secret, Consumer<ObjectNode> change) {
+        return create(secret).configure(change);
+    }
+
+    /** Gives the files that {@code init --ipfs embedded} wrote free loopback ports, short intervals, and the change. */
+    public TestPeer configure(Consumer<ObjectNode> change) {
         hurried = true;
-        return initUnhurried(secret, json -> {
+        return useFreePorts(json -> {
             hurry(json, "1s");
             change.accept(json);
         });
@@ -78,9 +83,17 @@ public final class TestPeer implements AutoCloseable {
 
     /** The same with the intervals that users have, for measurements. */
     public TestPeer initUnhurried(String secret, Consumer<ObjectNode> change) {
+        return create(secret).useFreePorts(change);
+    }
+
+    private TestPeer create(String secret) {
         environment.put("CLUSTER_SECRET", secret);
         service("init", "--ipfs", "embedded").expectSuccess();
         environment.remove("CLUSTER_SECRET");
+        return this;
+    }
+
+    private TestPeer useFreePorts(Consumer<ObjectNode> change) {
         apiPort = freePort();
         clusterPort = freePort();
         ipfsPort = freePort();
@@ -105,7 +118,9 @@ public final class TestPeer implements AutoCloseable {
         cluster.put("monitor_ping_interval", pingInterval);
         cluster.put("mdns_interval", "0s");
         cluster.put("pin_recover_interval", "5s");
-        ((ObjectNode) json.at("/consensus/crdt")).put("rebroadcast_interval", "2s");
+        if (json.at("/consensus/crdt") instanceof ObjectNode crdt) {
+            crdt.put("rebroadcast_interval", "2s");
+        }
         ((ObjectNode) json.at("/monitor/pubsubmon")).put("check_interval", "1s");
         json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "4s"));
     }
@@ -162,7 +177,11 @@ public final class TestPeer implements AutoCloseable {
 
     /** Starts the daemon and waits until the peer is ready and the distribution's APIs listen. */
     public TestPeer start(String... arguments) {
-        startWithoutWaiting(arguments);
+        return startWithoutWaiting(arguments).awaitReady();
+    }
+
+    /** Waits until the started peer is ready and the distribution's APIs listen. */
+    public TestPeer awaitReady() {
         Await.until(
                 name + " is ready",
                 START,
@@ -296,6 +315,21 @@ public final class TestPeer implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(program()));
         command.addAll(List.of(arguments));
         return Program.run(environment, Path.of("").toAbsolutePath(), InputStream.nullInputStream(), command);
+    }
+
+    /** Runs a script in this peer's folder, with the programs on the {@code PATH} and directed at this peer. */
+    public Program.Result bash(String script) {
+        try {
+            Files.createDirectories(folder);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        String setup = """
+                set -o pipefail
+                PATH='%s':$PATH
+                ipfs-cluster-ctl() { command ipfs-cluster-ctl --host /ip4/127.0.0.1/tcp/%d "$@"; }
+                """.formatted(distribution.resolve("bin"), apiPort);
+        return Program.script(Duration.ofMinutes(2), environment, folder, setup + script);
     }
 
     /** Runs {@code ipfs-cluster-ctl} against this peer. */

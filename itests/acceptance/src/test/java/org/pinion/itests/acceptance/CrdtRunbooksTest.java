@@ -1,0 +1,237 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ManualSection;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestPeer;
+
+/** The pages of Start create a cluster, and the runbooks for CRDT then run on it, all as they stand in the manual. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class CrdtRunbooksTest {
+    private static final String FIRST_CLUSTER = "start/first-cluster.md";
+
+    private TestPeer a;
+    private TestPeer b;
+    private TestPeer c;
+    private TestPeer added;
+    private List<TestPeer> peers;
+    private Runbook runbook;
+    private String secret;
+    private NodeContent hello;
+
+    @BeforeAll
+    void createTheFirstCluster(@TempDir Path folder) {
+        a = new TestPeer("A", folder.resolve("A"));
+        b = new TestPeer("B", folder.resolve("B"));
+        c = new TestPeer("C", folder.resolve("C"));
+        added = new TestPeer("D", folder.resolve("D"));
+        peers = List.of(a, b, c);
+        runbook = new Runbook(peers);
+
+        ManualSection create = ManualSection.of(FIRST_CLUSTER, "Create the peers");
+        secret = runbook.run(create.block(0)).get(0).strip();
+        runbook.with("SECRET", secret).run(create.block(1));
+        int gateway = TestPeer.freePort();
+        c.with("CLUSTER_GATEWAY_HTTPLISTENMULTIADDRESS", "/ip4/127.0.0.1/tcp/" + gateway);
+        runbook.with("8080", Integer.toString(gateway));
+
+        ManualSection start = ManualSection.of(FIRST_CLUSTER, "Start them");
+        assertThat(runbook.run(start.block(0)).get(0).strip()).isEqualTo(a.id());
+        runbook.run(start.block(1));
+        await("A lists three peers that see each other", () -> {
+            String listed = runbook.run(start.block(2)).get(0);
+            return listed.split("Sees 2 other peers", -1).length == 4 ? "" : listed;
+        });
+
+        String printed = runbook.run(
+                        ManualSection.of(FIRST_CLUSTER, "Add a file").block(0))
+                .get(1);
+        assertThat(printed).matches("added \\w+ hello.txt\n");
+        hello = new NodeContent(printed.split(" ", -1)[1], "Hello, cluster\n");
+    }
+
+    @AfterAll
+    void stopPeers() {
+        Stream.of(a, b, c, added).forEach(TestPeer::close);
+    }
+
+    @Test
+    @Order(1)
+    void theInstalledProgramPrintsItsVersion() {
+        String commands =
+                ManualSection.of("start/install.md", "Build from source").block(1);
+
+        assertThat(Program.script(RaftPeers.LIMIT, Map.of(), Path.of("..", ".."), commands)
+                        .expectSuccess())
+                .contains("+pinion");
+    }
+
+    @Test
+    @Order(2)
+    void theFirstFileIsReadFromCWhileAIsDown() {
+        String status = runbook.with("CID", hello.cid())
+                .run(ManualSection.of(FIRST_CLUSTER, "Add a file").block(1))
+                .get(0);
+        assertThat(status.split(": PINNED", -1)).as(status).hasSize(4);
+        assertThat(a.log())
+                .contains(ManualSection.of(FIRST_CLUSTER, "Start them").inlineCode("** "));
+
+        assertThat(a.stop()).isZero();
+        try {
+            assertThat(runbook.run(FIRST_CLUSTER, "Read it back")).last().isEqualTo(hello.text());
+        } finally {
+            a.start();
+        }
+    }
+
+    @Test
+    @Order(3)
+    void theFirstCommandsOfTroubleshootingShowAHealthyCluster() {
+        await("the cluster has no problem", () -> {
+            String health = a.get("/health/cluster").body();
+            return health.contains("\"code\"") ? health : "";
+        });
+
+        List<String> outputs = runbook.run("operate/troubleshooting.md", "Troubleshooting");
+
+        assertThat(outputs.get(0)).containsIgnoringCase("no problem");
+        assertThat(outputs.get(1)).isEmpty();
+        assertThat(outputs.get(2)).contains("crdt", "embedded");
+    }
+
+    @Test
+    @Order(4)
+    void contentIsPinnedListedAndUnpinnedAndABackupBringsItBack() throws Exception {
+        NodeContent report = NodeContent.add(a, "a report");
+        report.awaitOn(peers);
+        runbook.run("operate/backup.md", "Export the pin set");
+
+        List<String> pinning = runbook.with("CID", report.cid()).run("use/pinning.md", "Pin, list and unpin");
+        assertThat(pinning.get(1)).contains(report.cid() + " | report |");
+        assertThat(pinning.get(2)).contains(": PINNED");
+        assertThat(pinning.get(3)).isEmpty();
+        awaitUnpinned(report);
+
+        assertThat(runbook.run("operate/backup.md", "Restore into a running cluster"))
+                .satisfiesExactly(
+                        dryRun -> assertThat(dryRun).startsWith("would be added: 1, changed: 0, removed: 0"),
+                        restore -> assertThat(restore).startsWith("added: 1, changed: 0, removed: 0"),
+                        download -> assertThat(download).isEmpty(),
+                        upload -> assertThat(upload).contains("\"unchanged\":2"));
+        report.awaitOn(peers);
+    }
+
+    @Test
+    @Order(5)
+    void garbageCollectionFreesAnUnpinnedFileOnAllPeersAndCompactionKeepsThePins() throws Exception {
+        NodeContent garbage = NodeContent.add(a, "garbage");
+        garbage.awaitOn(peers);
+
+        runbook.with("CID", garbage.cid()).run("operate/disk-space.md", "Garbage collection");
+
+        for (TestPeer peer : peers) {
+            assertThat(garbage.isStoredOn(peer)).as(peer.name()).isFalse();
+        }
+        assertThat(runbook.run("operate/disk-space.md", "Compaction of the CRDT history"))
+                .allSatisfy(output -> assertThat(output).hasLineCount(peers.size()));
+        hello.awaitOn(peers);
+    }
+
+    @Test
+    @Order(6)
+    void theClusterIsRebuiltFromThePinSetOfOnePeer() throws IOException {
+        peers.forEach(peer -> assertThat(peer.stop()).isZero());
+
+        runbook.run("operate/disaster-recovery.md", "Rebuild the cluster from one pin set");
+
+        hello.awaitOn(peers);
+        NodeContent.add(c, "added after the rebuild").awaitOn(peers);
+    }
+
+    @Test
+    @Order(7)
+    @Extended
+    void aPeerIsAddedAndItsOnlyCopyMovesToAnotherWhenItIsRemoved() throws Exception {
+        Runbook withNewPeer = new Runbook(List.of(a, added)).with("SECRET", secret);
+        withNewPeer.run("operate/membership.md", "Add a peer");
+        hello.awaitOn(List.of(added));
+        await("the new peer can be allocated pins", () -> {
+            String tags = a.get("/monitor/metrics/tag:group").body();
+            String space = a.get("/monitor/metrics/freespace").body();
+            return tags.contains(added.id()) && space.contains(added.id()) ? "" : tags + space;
+        });
+        NodeContent only = NodeContent.add(a, "only on D", "--rmin", "1", "--rmax", "1", "--allocations", added.id());
+        only.awaitOn(List.of(added));
+
+        ManualSection remove = ManualSection.of("operate/membership.md", "Remove a peer");
+        Program.Result removal = withNewPeer.attempt(remove.block(0)).get(0);
+
+        assertThat(removal.out() + removal.err()).contains(remove.inlineCode("crdt consensus"));
+        assertThat(added.stop()).isZero();
+        assertThat(only.isStoredOn(a) || only.isStoredOn(b) || only.isStoredOn(c))
+                .isTrue();
+        assertThat(Files.readString(a.folder().resolve("peerstore"))).contains(added.id());
+        withNewPeer.attempt(remove.block(0));
+        await(
+                "A's peerstore drops the peer",
+                () -> Files.readString(a.folder().resolve("peerstore")).contains(added.id()) ? "not yet" : "");
+    }
+
+    @Test
+    @Order(8)
+    @Extended
+    void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws IOException {
+        ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
+        assertThat(c.stop()).isZero();
+
+        runbook.run(change.block(0));
+        Runbook.replaceSection(c, change.block(1));
+        runbook.run(change.block(2));
+
+        assertThat(c.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
+        hello.awaitOn(peers);
+        NodeContent.add(c, "added on MVStore").awaitOn(peers);
+    }
+
+    private void awaitUnpinned(NodeContent content) {
+        for (TestPeer peer : peers) {
+            await(
+                    peer.name() + " drops the pin",
+                    () -> peer.get("/allocations/" + content.cid()).status() == 404 ? "" : "not yet");
+        }
+    }
+
+    private void await(String what, Await.Condition condition) {
+        Await.until(what, RaftPeers.LIMIT, condition, a::log);
+    }
+}
