@@ -2,9 +2,10 @@
 def names = [api: 'Api', consensus: 'Consensus', pintracker: 'Tracker', monitor: 'Monitor', informer: 'Informer',
     allocator: 'Allocator', ipfsconnector: 'Connector', datastore: 'Datastore']
 def wanted = request.properties['className'] + names[request.properties['type']]
+def settingsTest = request.properties['className'] + 'SettingsTest.java'
 def project = new File(request.outputDirectory, request.artifactId)
 project.eachFileRecurse(groovy.io.FileType.FILES) { file ->
-    if (file.name.endsWith('.java') && !(file.name in [wanted + '.java', wanted + 'Test.java'])) {
+    if (file.name.endsWith('.java') && !(file.name in [wanted + '.java', wanted + 'Test.java', settingsTest])) {
         file.delete()
     }
 }

@@ -21,5 +21,8 @@
     <fileSet filtered="true" packaged="true">
       <directory>src/test/java</directory>
     </fileSet>
+    <fileSet filtered="true">
+      <directory>src/main/resources</directory>
+    </fileSet>
   </fileSets>
 </archetype-descriptor>

@@ -12,6 +12,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.allocator.AllocationRequest;
 import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.config.SectionValues;
 
 /** Peers with the most of one metric first. Runs while service.json has a section allocator.${name}. */
 @Component(
@@ -19,13 +20,13 @@ import org.pinion.spi.allocator.Allocator;
         service = Allocator.class,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class ${className}Allocator implements Allocator {
-    private volatile String metric = "freespace";
+    private volatile String metric;
 
-    /** Takes the section: {@code metric} is the name of a metric that informers measure. */
+    /** Receives the section at the start and after each change, validated and with the defaults of OSGI-INF/settings.json. */
     @Activate
     @Modified
     public void configured(Map<String, Object> section) {
-        metric = section.getOrDefault("metric", "freespace").toString();
+        metric = SectionValues.of(section).text("metric");
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
@@ -53,7 +54,7 @@ public final class ${className}Connector implements IpfsConnector {
     /** Calls block, so they run on threads that the peer counts and ends. */
     @Activate
     public ${className}Connector(Map<String, Object> section, @Reference Executors executors) {
-        node = section.getOrDefault("node", "http://127.0.0.1:5001").toString();
+        node = SectionValues.of(section).text("node");
         calls = executors.workers("ipfsconnector.${name}", MAX_CALLS, MAX_WAITING);
     }
 

@@ -9,7 +9,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Modified;
-import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.informer.Informer;
 
 /** How many processors this peer has. Runs while service.json has a section informer.${name}. */
@@ -18,13 +18,13 @@ import org.pinion.spi.informer.Informer;
         service = Informer.class,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class ${className}Informer implements Informer {
-    private volatile Duration ttl = Duration.ofSeconds(30);
+    private volatile Duration ttl;
 
-    /** Takes the section, also when it changes while the informer runs. */
+    /** Receives the section at the start and after each change, validated and with the defaults of OSGI-INF/settings.json. */
     @Activate
     @Modified
     public void configured(Map<String, Object> section) {
-        ttl = GoDuration.parse(section.getOrDefault("metric.ttl", "30s").toString());
+        ttl = SectionValues.of(section).duration("metric_ttl");
     }
 
     @Override

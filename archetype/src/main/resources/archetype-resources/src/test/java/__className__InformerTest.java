@@ -1,6 +1,7 @@
 package ${package};
 
 import java.util.Map;
+import org.pinion.config.TestSection;
 import org.pinion.itests.testkit.contract.InformerContract;
 import org.pinion.spi.informer.Informer;
 
@@ -8,7 +9,7 @@ class ${className}InformerTest extends InformerContract {
     @Override
     protected Informer started(Map<String, Object> section) {
         ${className}Informer informer = new ${className}Informer();
-        informer.configured(section);
+        informer.configured(TestSection.of("informer.${name}", section));
         return informer;
     }
 }

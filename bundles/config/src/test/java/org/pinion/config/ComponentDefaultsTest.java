@@ -36,10 +36,9 @@ class ComponentDefaultsTest {
     private static final boolean WRITE = Boolean.getBoolean("pinion.pages.write");
     private static final Path ROOT = Path.of(System.getProperty("pinion.root"));
     private static final String FILE = "src/main/resources/OSGI-INF/defaults.properties";
-    /** Of sections whose defaults others need, or whose component shares its bundle. */
-    private static final Map<String, String> ELSEWHERE = Map.of(
-            "api.gateway", "bundles/api/kuborpc/src/main/resources/OSGI-INF/gateway.properties",
-            "api.restapi", "bundles/api/server/src/main/resources/org/pinion/api/server/listener.properties");
+    /** The HTTP server applies the REST API's defaults to the APIs that have no schema. */
+    private static final Map<String, String> ELSEWHERE =
+            Map.of("api.restapi", "bundles/api/server/src/main/resources/org/pinion/api/server/listener.properties");
 
     private static final String BEGIN = """
             # Licensed under the Apache License, Version 2.0 (the "License");

@@ -161,6 +161,11 @@ public final class LoadedConfig {
         return schema;
     }
 
+    /** Returns what the bundles declare, including the schemas that do not apply yet because of {@link #deferredFaults}. */
+    public Schema declared() {
+        return declared;
+    }
+
     /** Returns the faults that keep a newer schema from applying to a section; the next start refuses them. */
     public List<String> deferredFaults() {
         return deferred;

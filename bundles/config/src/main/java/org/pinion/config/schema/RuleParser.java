@@ -18,6 +18,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,6 +100,9 @@ final class RuleParser {
      * @param messageName what {@code {name}} in the message stands for
      */
     static Optional<Rule> parse(Attributes rule, ValueType type, String messageName) {
+        if (Collections.disjoint(ATTRIBUTES, rule.json().keySet())) {
+            return Optional.empty();
+        }
         RuleParser parser = new RuleParser(rule, type);
         parser.bounds();
         parser.oneOf();

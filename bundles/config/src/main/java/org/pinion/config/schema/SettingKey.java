@@ -15,6 +15,7 @@ package org.pinion.config.schema;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.JsonTree;
@@ -121,6 +122,24 @@ public record SettingKey(
     /** Returns the name of the environment variable, given {@link Section#variablePrefix}. */
     public String variable(String prefix) {
         return prefix + path.replace("_", "").replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
+    }
+
+    /** Returns the key's JSON value in a section's object, matching names without regard to case; null if it is absent. */
+    public @Nullable Object find(@Nullable Map<?, ?> section) {
+        Object at = section;
+        for (String name : path.split("\\.", -1)) {
+            at = at instanceof Map<?, ?> map ? child(map, name) : null;
+        }
+        return at;
+    }
+
+    private static @Nullable Object child(Map<?, ?> map, String name) {
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            if (name.equalsIgnoreCase(String.valueOf(entry.getKey())) && entry.getValue() != null) {
+                return entry.getValue();
+            }
+        }
+        return null;
     }
 
     /** Returns the value that the key has in a section that is present without it. */

@@ -15,8 +15,6 @@ package org.pinion.config.view;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.load.ComponentSelection;
@@ -80,22 +78,8 @@ public final class EffectiveSettings {
 
     private String from(Section section, SettingKey key) {
         String variable = loaded.variable(section, key);
-        return !variable.isEmpty() ? variable : isInFile(section, key) ? loaded.origin() : DEFAULT;
-    }
-
-    private boolean isInFile(Section section, SettingKey key) {
-        Object at = file.section(section.label());
-        for (String name : key.path().split("\\.")) {
-            at = at instanceof Map<?, ?> map ? value(map, name) : null;
-        }
-        return at != null;
-    }
-
-    private static @Nullable Object value(Map<?, ?> map, String name) {
-        return map.entrySet().stream()
-                .filter(entry -> name.equalsIgnoreCase(String.valueOf(entry.getKey())) && entry.getValue() != null)
-                .findFirst()
-                .<Object>map(Map.Entry::getValue)
-                .orElse(null);
+        return !variable.isEmpty()
+                ? variable
+                : key.find(file.section(section.label())) != null ? loaded.origin() : DEFAULT;
     }
 }

@@ -51,10 +51,9 @@ public final class RedactedConfig {
         for (Section known : running.loaded().schema().sections()) {
             if (running.runs(known.label())) {
                 complete(shown, known);
-            } else if (shown.section(known.label()) != null) {
-                hideSecrets(shown, known);
             }
         }
+        running.loaded().declared().sections().forEach(declared -> hideSecrets(shown, declared));
         Object found = section.isEmpty() ? shown.json() : shown.section(section);
         if (found == null) {
             throw new ClusterException(
@@ -64,10 +63,10 @@ public final class RedactedConfig {
         return JsonTree.pretty(masked(found), 2);
     }
 
-    private void hideSecrets(ConfigDocument shown, Section section) {
-        SettingValues values = running.wanted(section.label());
+    /** Covers the sections that do not run, and those whose schema does not apply yet. */
+    private static void hideSecrets(ConfigDocument shown, Section section) {
         for (SettingKey key : section.keys()) {
-            if (key.secret() && !ValueType.isZero(values.get(key.path()))) {
+            if (key.secret() && !ValueType.isZero(key.find(shown.section(section.label())))) {
                 shown.set(section.label(), key.path(), HIDDEN);
             }
         }

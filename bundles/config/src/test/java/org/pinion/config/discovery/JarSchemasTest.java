@@ -25,6 +25,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,25 @@ class JarSchemasTest {
                 .hasSize(3)
                 .anyMatch(fault -> fault.contains("count.idle_timeout is invalid"))
                 .anyMatch(fault -> fault.contains("api.count.ssl_key_file"));
+    }
+
+    @Test
+    void theExamplesOfTheManualAreValidAndGiveTheErrorThatItQuotes() throws Exception {
+        String page = Files.readString(Path.of(System.getProperty("pinion.root"), "docs/develop/settings-schema.md"));
+        List<String> examples = Pattern.compile("```json(.*?)```", Pattern.DOTALL)
+                .matcher(page)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        for (int i = 0; i < examples.size(); i++) {
+            deploy(i + ".jar", "org.example.n" + i, examples.get(i));
+        }
+        assertThat(warnings()).isEmpty();
+
+        peer.set("informer/weather", "{\"metric_ttl\":\"2h\",\"station\":{\"url\":\"https://example.org\"}}");
+
+        assertThat(peer.faults()).hasSize(1);
+        assertThat(page).contains(peer.faults().get(0).replace(dir + "/", ""));
     }
 
     @Test

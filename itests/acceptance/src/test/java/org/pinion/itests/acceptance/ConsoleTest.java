@@ -301,6 +301,7 @@ class ConsoleTest {
         browser.control("Swap").click();
         browser.control("Use instead of stateless");
         browser.find("input[aria-label='Find a setting']").sendKeys("metric_ttl");
+        browser.awaitText("[data-key='informer.disk.metric_ttl'] small", "duration, more than 0s · default 30s");
         browser.find("input[aria-label='informer.disk.metric_ttl']")
                 .sendKeys(Keys.chord(Keys.CONTROL, "a"), "7s", Keys.ENTER);
         browser.awaitText(".toasts", "applied at once");

@@ -45,7 +45,8 @@ import org.pinion.itests.testkit.TestPeer;
  */
 class SamplesTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
-    private static final List<String> SAMPLES = List.of("load-informer", "rendezvous-allocator", "count-api");
+    private static final List<String> SAMPLES =
+            List.of("load-informer", "rendezvous-allocator", "count-api", "greeter");
     private static final String GENERATED = "cores-informer";
     /** Types of which one is in use. */
     private static final List<String> SINGLE =
@@ -139,6 +140,9 @@ class SamplesTest {
                 .contains(peer.id());
 
         changesOfASectionAreTakenWhileItRuns();
+        Program.Result refused = peer.service("shell", "-c", "cluster:config-set informer.cores.metric_ttl banana");
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.err() + refused.out()).contains("informer.cores.metric_ttl = banana: must be a duration");
 
         Files.delete(peer.folder().resolve("deploy/count-api.jar"));
         Await.until("the API is closed again", LIMIT, () -> answers() ? "it still answers" : "", peer::log);

@@ -13,24 +13,29 @@
  */
 package org.pinion.api.webui;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.SettingDescription;
+import org.pinion.spi.config.SettingsCatalog;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
-/** What runs and how it is set, for the REST API's users to see, and to change for those who may. */
+/** The console's routes that show the settings with their schema, change them, and swap components. */
 final class SettingsRoutes {
     private final Part<LiveConfig> config;
+    private final Part<SettingsCatalog> catalog;
     private final Supplier<ConsoleSettings.Rules> rules;
 
     SettingsRoutes(Parts parts, Supplier<ConsoleSettings.Rules> rules) {
         this.config = parts.of(LiveConfig.class);
+        this.catalog = parts.of(SettingsCatalog.class);
         this.rules = rules;
     }
 
@@ -46,6 +51,7 @@ final class SettingsRoutes {
         LiveConfig live = config.get();
         String text = live.show("");
         List<String> keys = live.keys();
+        SettingsCatalog schema = catalog.get();
         String obstacle = rules.get().obstacle();
         return Json.answer(exchange, out -> {
             out.writeStringField("obstacle", obstacle);
@@ -56,7 +62,28 @@ final class SettingsRoutes {
                 out.writeString(key);
             }
             out.writeEndArray();
+            out.writeObjectFieldStart("schema");
+            for (String section : schema.sections()) {
+                for (SettingDescription setting : schema.keys(section)) {
+                    write(setting, out);
+                }
+            }
+            out.writeEndObject();
         });
+    }
+
+    private static void write(SettingDescription setting, JsonGenerator out) throws IOException {
+        out.writeObjectFieldStart(setting.key());
+        out.writeStringField("description", setting.description());
+        out.writeStringField("allowed", setting.allowed());
+        out.writeStringField("default", setting.defaultValue());
+        out.writeStringField("applies", setting.applies());
+        out.writeArrayFieldStart("choices");
+        for (String choice : setting.choices()) {
+            out.writeString(choice);
+        }
+        out.writeEndArray();
+        out.writeEndObject();
     }
 
     private CompletionStage<Void> change(Exchange exchange) throws IOException {

@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.catalogue.Source;
@@ -31,6 +32,7 @@ import org.pinion.spi.cluster.Components;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.SettingsCatalog;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
@@ -48,6 +50,9 @@ final class Candidates {
     private static final int CID_V0_CHARS = 46;
     /** The first CID of version 0: a hash of zeros. */
     private static final String FIRST_V0 = "QmNLei78zWmzUdbeRB3CiUfAizWUrbeeZh5K1rhAQKCh51";
+
+    /** Values that can be typed without quotes. */
+    private static final Pattern UNQUOTED = Pattern.compile("[\\w./:-]+");
 
     private final Services services;
 
@@ -74,7 +79,7 @@ final class Candidates {
             case METRIC -> metrics(prefix);
             case TYPE -> components(prefix, "");
             case IMPLEMENTATION -> components(prefix, before);
-            case CONFIG_KEY -> keys(prefix);
+            case CONFIG_KEY -> before.isEmpty() ? keys(prefix) : values(before, prefix);
             case CONFIG_SECTION -> sections(prefix);
             case FILE -> files(prefix);
         };
@@ -109,9 +114,30 @@ final class Candidates {
                 prefix);
     }
 
+    /** The labels of sections are included, because a whole section can be added or removed. */
     private List<String> keys(String prefix) {
         LiveConfig config = services.find(LiveConfig.class);
-        return config == null ? List.of() : begin(config.keys().stream(), prefix);
+        SettingsCatalog catalog = services.find(SettingsCatalog.class);
+        Set<String> names = new TreeSet<>(config == null ? List.of() : config.keys());
+        names.addAll(catalog == null ? List.of() : catalog.sections());
+        return begin(names.stream(), prefix);
+    }
+
+    /** Returns the values that the schema enumerates for a key, or else its default. */
+    private List<String> values(String key, String prefix) {
+        SettingsCatalog catalog = services.find(SettingsCatalog.class);
+        if (catalog == null) {
+            return List.of();
+        }
+        return begin(
+                catalog.sections().stream()
+                        .filter(section -> key.startsWith(section + "."))
+                        .flatMap(section -> catalog.keys(section).stream())
+                        .filter(setting -> setting.key().equals(key))
+                        .flatMap(setting -> setting.choices().isEmpty()
+                                ? Stream.of(setting.defaultValue()).filter(UNQUOTED.asMatchPredicate())
+                                : setting.choices().stream()),
+                prefix);
     }
 
     private List<String> sections(String prefix) {

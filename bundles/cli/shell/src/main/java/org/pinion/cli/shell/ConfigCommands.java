@@ -80,18 +80,20 @@ final class ConfigCommands {
                                         .stripTrailing() + "\n")),
                 new Command<>(
                         "config-set",
-                        List.of(Argument.one("key", Source.CONFIG_KEY), Argument.any("value", Source.NONE)),
-                        "Change one key of the configuration in the running peer",
+                        List.of(Argument.one("key", Source.CONFIG_KEY), Argument.any("value", Source.CONFIG_KEY)),
+                        "Change a setting, or add or remove a section, in the running peer",
                         """
-                        The value is checked as in service.json; a wrong one is refused with its range, and the old one stays. \
-                        Tells whether the change is in effect, started a component again, or needs a restart of the peer. \
-                        service.json stays as it is until cluster:config-save.
+                        The value is validated against the schema of its bundle, as in service.json. If it is invalid, or the \
+                        component fails with it, the change is refused and the old value stays. A JSON object as the value of a \
+                        section adds the section, and null removes it. The output says whether the change is in effect, restarted \
+                        a component, or needs a restart of the peer. service.json is unchanged until cluster:config-save.
                         """,
                         List.of(
                                 Example.of("{} informer.disk.metric_ttl 15s", "changes one key in the running peer"),
                                 Example.of(
                                         "{} api.restapi.cors_allowed_origins '[\"https://example.org\"]'",
-                                        "a list, as service.json has it")),
+                                        "sets a list, written as in service.json"),
+                                Example.of("{} informer.numpin '{\"metric_ttl\":\"1m\"}'", "adds a section")),
                         List.of(),
                         ConfigCommands::set),
                 new Command<>(

@@ -19,13 +19,22 @@ import {every} from './cluster.js';
 import {button, confirm, h, icon, say, show} from './dom.js';
 import {ago} from './text.js';
 
+/** @typedef {{description: string, allowed: string, default: string, applies: string, choices: string[]}} KeySchema */
+
 const MOODS = {active: 'good', ready: 'good', waiting: 'busy', failed: 'bad', off: 'idle', shadowed: 'idle'};
 const SWAPPED = new Set(['pintracker', 'monitor', 'allocator', 'ipfsconnector']);
 
-/** Leaves of nested settings, as section.key. */
-function leaves(value, prefix, depth = 0) {
-  if (value !== null && typeof value === 'object' && !Array.isArray(value) && (depth === 0 || Object.keys(value).length > 0)) {
-    return Object.entries(value).flatMap(([name, inner]) => leaves(inner, `${prefix}.${name}`, depth + 1));
+/**
+ * Flattens nested settings. An object that the schema declares as one key, such as a map of tags, stays whole.
+ * @param {unknown} value
+ * @param {string} prefix
+ * @param {Record<string, KeySchema>} schema
+ * @param {number} [depth]
+ * @returns {[string, unknown][]} the keys, as section.key, with their values
+ */
+function leaves(value, prefix, schema, depth = 0) {
+  if (!schema[prefix] && value !== null && typeof value === 'object' && !Array.isArray(value) && (depth === 0 || Object.keys(value).length > 0)) {
+    return Object.entries(value).flatMap(([name, inner]) => leaves(inner, `${prefix}.${name}`, schema, depth + 1));
   }
   return [[prefix, value]];
 }
@@ -69,14 +78,27 @@ function components(all, mayChange, refresh) {
       .map((row, index) => componentRow(row, index === 0, all, mayChange, refresh))));
 }
 
-function setting(key, value, mayChange, changed) {
-  const field = h('input', {value: text(value), 'aria-label': key, readonly: !mayChange || value === '***', spellcheck: 'false', autocomplete: 'off'});
+/**
+ * Explains a key below its field.
+ * @param {string} key
+ * @param {KeySchema} about
+ * @returns {HTMLElement}
+ */
+function help(key, about) {
+  const facts = [about.allowed, about.default && `default ${about.default}`, about.applies].filter(Boolean);
+  return h('small', {id: `help-${key}`}, about.description, h('span', null, facts.join(' · ')),
+      h('datalist', {id: `choices-${key}`}, about.choices.map((choice) => h('option', {value: choice}))));
+}
+
+function setting(key, value, about, mayChange, changed) {
+  const field = h('input', {value: text(value), 'aria-label': key, 'aria-describedby': about && `help-${key}`, list: about?.choices.length > 0 && `choices-${key}`,
+    readonly: !mayChange || value === '***', spellcheck: 'false', autocomplete: 'off'});
   const form = h('form', {class: 'setting', 'data-key': key, onsubmit: async (event) => {
     event.preventDefault();
     if (field.value !== text(value) && await act(() => post('ui/api/settings', {json: {key, value: field.value}}))) {
       changed();
     }
-  }}, h('label', null, h('code', null, key.split('.').slice(key.startsWith('cluster.') ? 1 : 2).join('.')), field),
+  }}, h('label', null, h('code', null, key.split('.').slice(key.startsWith('cluster.') ? 1 : 2).join('.')), field, about && help(key, about)),
   mayChange && value !== '***' && button('Apply', {kind: 'small primary', type: 'submit'}));
   field.addEventListener('input', () => form.classList.toggle('changed', field.value !== text(value)));
   field.addEventListener('keydown', (event) => {
@@ -126,7 +148,7 @@ export function system({root, signal}) {
     saving.hidden = !mayChange;
     const open = new Set([...settings.querySelectorAll('details[open]')].map((one) => one.dataset.section));
     show(settings, sections(now.settings).map(([name, value]) => h('details', {'data-section': name, open: open.has(name)},
-        h('summary', null, name), leaves(value, name).map(([key, one]) => setting(key, one, mayChange, load)))));
+        h('summary', null, name), leaves(value, name, now.schema).map(([key, one]) => setting(key, one, now.schema[key], mayChange, load)))));
     if (search.value) {
       filter();
     }
