@@ -388,7 +388,7 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Cid> resolve(String path) {
-        return read(storage -> PathResolver.resolve(path, reader(storage)));
+        return read(storage -> ConnectorPaths.resolve(path, reader(storage)));
     }
 
     private NetworkReader reader(NodeRepo storage) {

@@ -18,13 +18,14 @@ import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
+import org.pinion.ipld.dag.unixfs.PathResolver;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
 /** Resolves IPFS paths for the connector, with failures as {@link ClusterException}. */
-final class PathResolver {
-    private PathResolver() {}
+final class ConnectorPaths {
+    private ConnectorPaths() {}
 
     /**
      * Resolves {@code /ipfs/<cid>/a/b}, {@code /ipld/<cid>}, or a path that starts with the CID.
@@ -42,7 +43,7 @@ final class PathResolver {
                                 + ": the embedded IPFS node has no /ipns; resolve the name elsewhere and use"
                                 + " /ipfs/<cid>");
             }
-            return new org.pinion.ipld.dag.unixfs.PathResolver(blocks).resolveLink(parsed);
+            return new PathResolver(blocks).resolveLink(parsed);
         } catch (InvalidPathException e) {
             throw bad(path, e.cidError().orElse("it does not start with /ipfs/<cid>"), e);
         } catch (NoSuchEntryException e) {
