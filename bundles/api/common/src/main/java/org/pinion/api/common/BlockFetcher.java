@@ -44,7 +44,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     private final Deque<Cid> upcoming = new ArrayDeque<>();
     private final Set<Cid> expected = new HashSet<>();
 
-    /** With {@code offline}, a block that is not stored locally is a {@link KuboException}. */
+    /** With {@code offline}, a block that is not stored locally is a {@link KuboApiException}. */
     public BlockFetcher(EmbeddedNode node, RequestDeadline deadline, boolean offline) {
         this.node = node;
         this.deadline = deadline;
@@ -78,7 +78,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
 
     private byte[] fetch(Cid cid) {
         if (offline) {
-            throw new KuboException("block was not found locally (offline): ipld: could not find " + cid);
+            throw new KuboApiException("block was not found locally (offline): ipld: could not find " + cid);
         }
         CompletableFuture<byte[]> want = ahead.remove(cid);
         if (want == null) {

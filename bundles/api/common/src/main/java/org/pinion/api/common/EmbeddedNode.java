@@ -108,7 +108,7 @@ public final class EmbeddedNode implements AutoCloseable {
     /**
      * Waits for a result, and cancels the operation when the deadline ends first.
      *
-     * @throws KuboException when the deadline ends
+     * @throws KuboApiException when the deadline ends
      * @throws ClusterException if the operation fails
      */
     public static <T> T await(CompletableFuture<T> future, RequestDeadline deadline) {
@@ -122,7 +122,7 @@ public final class EmbeddedNode implements AutoCloseable {
             }
         } catch (ExecutionException e) {
             throw ClusterException.of(e);
-        } catch (KuboException over) {
+        } catch (KuboApiException over) {
             future.cancel(false);
             throw over;
         } catch (InterruptedException e) {

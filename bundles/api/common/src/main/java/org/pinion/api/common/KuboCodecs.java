@@ -20,7 +20,7 @@ import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.unixfs.PathResolver;
 import org.pinion.ipld.multiformats.Codecs;
 
-/** The {@link CodecRegistry} with failures as {@link KuboException}, in Kubo's words where clients may match them. */
+/** The {@link CodecRegistry} with failures as {@link KuboApiException}, in Kubo's words where clients may match them. */
 public final class KuboCodecs {
     private KuboCodecs() {}
 
@@ -31,7 +31,7 @@ public final class KuboCodecs {
         }
         return Codecs.code(name)
                 .or(() -> CodecRegistry.find(name).map(BlockCodec::code))
-                .orElseThrow(() -> new KuboException("unknown multicodec: \"" + name + "\""));
+                .orElseThrow(() -> new KuboApiException("unknown multicodec: \"" + name + "\""));
     }
 
     /** A resolver that reports undecodable blocks as {@link #decode} does. */
@@ -44,7 +44,7 @@ public final class KuboCodecs {
         try {
             return codec(code, "decoder").decode(block);
         } catch (IllegalArgumentException e) {
-            throw new KuboException(String.valueOf(e.getMessage()), e);
+            throw new KuboApiException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -53,13 +53,13 @@ public final class KuboCodecs {
         try {
             return codec(code, "encoder").encode(value);
         } catch (IllegalArgumentException e) {
-            throw new KuboException(String.valueOf(e.getMessage()), e);
+            throw new KuboApiException(String.valueOf(e.getMessage()), e);
         }
     }
 
     private static BlockCodec codec(long code, String role) {
         return CodecRegistry.find(code)
-                .orElseThrow(() -> new KuboException("no " + role + " registered for multicodec code " + code + " (0x"
-                        + Long.toHexString(code) + ")"));
+                .orElseThrow(() -> new KuboApiException("no " + role + " registered for multicodec code " + code
+                        + " (0x" + Long.toHexString(code) + ")"));
     }
 }

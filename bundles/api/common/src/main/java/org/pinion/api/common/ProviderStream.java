@@ -41,7 +41,7 @@ public final class ProviderStream implements AutoCloseable {
     /**
      * Waits for the next provider; returns null after the last.
      *
-     * @throws KuboException when the deadline ends
+     * @throws KuboApiException when the deadline ends
      * @throws ClusterException if the lookup fails
      */
     public @Nullable Provider next(RequestDeadline deadline) {

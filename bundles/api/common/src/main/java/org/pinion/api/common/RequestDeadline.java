@@ -81,7 +81,7 @@ public final class RequestDeadline {
     /**
      * Returns the remaining nanoseconds.
      *
-     * @throws KuboException if the timeout has expired or the client has disconnected
+     * @throws KuboApiException if the timeout has expired or the client has disconnected
      */
     public long left() {
         long now = executors.nanoTime();
@@ -91,11 +91,11 @@ public final class RequestDeadline {
             exchange.onStop(abandoned::countDown);
         }
         if (abandoned.getCount() == 0) {
-            throw KuboException.cancelled();
+            throw KuboApiException.cancelled();
         }
         long left = endNanos - now;
         if (hasTimeout && left <= 0) {
-            throw KuboException.timeout();
+            throw KuboApiException.timeout();
         }
         return left;
     }
@@ -110,7 +110,7 @@ public final class RequestDeadline {
         long end = now() + (time.compareTo(LONGEST) > 0 ? LONGEST : time).toNanos();
         for (long rest = end - now(); rest > 0; rest = end - now()) {
             if (abandoned.await(Math.min(rest, nextWaitNanos()), TimeUnit.NANOSECONDS)) {
-                throw KuboException.cancelled();
+                throw KuboApiException.cancelled();
             }
         }
     }

@@ -26,7 +26,7 @@ class KuboCodecsTest {
     void codecsAreNamedOrNumberedAndFailAsKubosDo() {
         assertThat(List.of("dag-json", "0x129", "297")).allMatch(name -> KuboCodecs.code(name) == 0x129);
         assertThatThrownBy(() -> KuboCodecs.code("nope")).hasMessage("unknown multicodec: \"nope\"");
-        assertThatThrownBy(() -> KuboCodecs.encode(Cid.RAW, "x")).isInstanceOf(KuboException.class);
+        assertThatThrownBy(() -> KuboCodecs.encode(Cid.RAW, "x")).isInstanceOf(KuboApiException.class);
         assertThatThrownBy(() -> KuboCodecs.decode(0x7777, new byte[0])).hasMessageContaining("no decoder");
     }
 }

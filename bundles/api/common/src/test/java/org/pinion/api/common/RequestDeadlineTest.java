@@ -32,6 +32,6 @@ class RequestDeadlineTest {
             deadline.step();
         }
         executors.advance(Duration.ofSeconds(31));
-        assertThatThrownBy(deadline::left).isInstanceOf(KuboException.class);
+        assertThatThrownBy(deadline::left).isInstanceOf(KuboApiException.class);
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.ProviderStream;
 import org.pinion.api.common.RequestDeadline;
@@ -118,7 +118,7 @@ final class DelegatedRoutingRequest {
             for (Provider next = search.next(deadline); next != null; next = search.next(deadline)) {
                 emit(next);
             }
-        } catch (KuboException late) {
+        } catch (KuboApiException late) {
             // A timeout is no error: the response has the providers found so far.
             end("Providers");
             return;
@@ -133,7 +133,7 @@ final class DelegatedRoutingRequest {
         }
         try {
             emit(new Provider(peer, EmbeddedNode.await(routing.findPeer(peer), deadline), List.of()));
-        } catch (KuboException late) {
+        } catch (KuboApiException late) {
             end("Peers");
             return;
         } catch (ClusterException unknown) {

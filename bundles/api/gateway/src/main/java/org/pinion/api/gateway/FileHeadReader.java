@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
@@ -31,7 +31,7 @@ final class FileHeadReader {
     private final BlockSource local;
     private boolean mayFetch;
 
-    /** @param local fails with a {@link KuboException} for a block that is not stored here */
+    /** @param local fails with a {@link KuboApiException} for a block that is not stored here */
     FileHeadReader(BlockSource network, BlockSource local) {
         this.network = network;
         this.local = local;
@@ -53,7 +53,7 @@ final class FileHeadReader {
                 }
                 filled += count;
             }
-        } catch (KuboException absent) {
+        } catch (KuboApiException absent) {
             if (mayFetch) {
                 throw absent;
             }

@@ -32,7 +32,7 @@ import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
@@ -207,7 +207,7 @@ public final class GatewayApi implements HttpApi {
             refuse(exchange, e.status(), e);
         } catch (ClientGoneException e) {
             throw e.toClusterException();
-        } catch (KuboException e) {
+        } catch (KuboApiException e) {
             refuse(exchange, cached ? 412 : e.isTimeout() ? 504 : 500, e);
         } catch (ClusterException e) {
             refuse(exchange, e.code() == ErrorCode.TIMEOUT ? 504 : e.code().httpStatus(), e);

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
@@ -137,7 +137,7 @@ final class AddCommand {
             for (Entry entry = source.next(); entry != null; entry = source.next()) {
                 files++;
                 if (++entries > MAX_ENTRIES) {
-                    throw new KuboException(
+                    throw new KuboApiException(
                             "one add may have " + MAX_ENTRIES + " files and folders; add them in parts");
                 }
                 int slash = entry.path().indexOf('/');
@@ -179,7 +179,7 @@ final class AddCommand {
                 DagRoot file = file(entry);
                 tree.put(path.isEmpty() ? file.cid().toString() : path, file);
             } catch (IllegalArgumentException e) {
-                throw new KuboException(String.valueOf(e.getMessage()), e);
+                throw new KuboApiException(String.valueOf(e.getMessage()), e);
             }
         }
 

@@ -14,7 +14,7 @@
 package org.pinion.api.kuborpc;
 
 import java.util.Locale;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.ipld.dag.unixfs.DirectoryLimits;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.dag.unixfs.Layout;
@@ -49,7 +49,7 @@ record AddOptions(
         boolean onlyHash = call.flag("only-hash", false);
         boolean pin = call.flag("pin", true) && !onlyHash;
         if (!pin && call.has("pin-name")) {
-            throw new KuboException("pin-name option requires pin to be set");
+            throw new KuboApiException("pin-name option requires pin to be set");
         }
         PinCommands.checkName(call.option("pin-name", ""));
         try {
@@ -67,7 +67,7 @@ record AddOptions(
                     pin,
                     call.option("pin-name", ""));
         } catch (IllegalArgumentException e) {
-            throw new KuboException(String.valueOf(e.getMessage()), e);
+            throw new KuboApiException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -87,15 +87,15 @@ record AddOptions(
         ImportOptions base = profile.isEmpty() ? ImportOptions.DEFAULT : ImportOptions.ofProfile(profile);
         boolean versionGiven = call.has("cid-version") || !profile.isEmpty();
         String hash = call.option("hash", base.hash()).toLowerCase(Locale.ROOT);
-        long code =
-                Hashes.code(hash).orElseThrow(() -> new KuboException("unrecognized hash function: \"" + hash + "\""));
+        long code = Hashes.code(hash)
+                .orElseThrow(() -> new KuboApiException("unrecognized hash function: \"" + hash + "\""));
         if (!Hashes.isAccepted(code)) {
-            throw new KuboException("potentially insecure hash functions not allowed");
+            throw new KuboApiException("potentially insecure hash functions not allowed");
         }
         int version = call.integer("cid-version", base.cidVersion());
         if (!hash.equals("sha2-256") && version == 0) {
             if (versionGiven) {
-                throw new KuboException("CIDv0 only supports sha2-256");
+                throw new KuboApiException("CIDv0 only supports sha2-256");
             }
             version = 1;
         }
@@ -103,7 +103,8 @@ record AddOptions(
         boolean raw = call.flag("raw-leaves", profile.isEmpty() ? version == 1 : base.rawLeaves());
         if (!attributes.isEmpty()) {
             if (rawGiven && raw) {
-                throw new KuboException("raw-leaves can't be used with UnixFS metadata like mode or modification time");
+                throw new KuboApiException(
+                        "raw-leaves can't be used with UnixFS metadata like mode or modification time");
             }
             raw = false;
         }
@@ -127,7 +128,7 @@ record AddOptions(
             return 0;
         }
         if (limit > MAX_INLINE_BYTES) {
-            throw new KuboException(
+            throw new KuboApiException(
                     "inline-limit " + limit + " exceeds maximum allowed size of " + MAX_INLINE_BYTES + " bytes");
         }
         return limit;

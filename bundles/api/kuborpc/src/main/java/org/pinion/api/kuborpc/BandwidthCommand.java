@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
@@ -49,7 +49,7 @@ final class BandwidthCommand {
         try {
             interval = GoDuration.parse(call.option("interval", "1s"));
         } catch (IllegalArgumentException e) {
-            throw new KuboException("interval: " + e.getMessage(), e);
+            throw new KuboApiException("interval: " + e.getMessage(), e);
         }
         boolean poll = call.flag("poll", false);
         Reply.Values out = Reply.values(call);

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
-import org.pinion.api.common.KuboException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
@@ -107,7 +107,7 @@ final class BlockCommands {
             boolean v0 = format.equals("v0");
             if (!format.isEmpty()) {
                 if (!codec.equals("raw")) {
-                    throw new KuboException(
+                    throw new KuboApiException(
                             "unable to use \"format\" (deprecated) and a custom \"cid-codec\" at the same time");
                 }
                 codec = v0 || format.equals("protobuf") ? "dag-pb" : format.equals("cbor") ? "dag-cbor" : format;
@@ -119,7 +119,7 @@ final class BlockCommands {
         Cid of(byte[] data) {
             Multihash sum = sum(data);
             if (v0 && (hash != Multihash.SHA2_256 || sum.digestSize() != 32)) {
-                throw new KuboException("only sha2-256 of 32 bytes is allowed with CIDv0");
+                throw new KuboApiException("only sha2-256 of 32 bytes is allowed with CIDv0");
             }
             return v0 ? Cid.v0(sum) : Cid.v1(codec, sum);
         }
@@ -132,11 +132,12 @@ final class BlockCommands {
             try {
                 sum = accepted(Hashes.sum(hash, length, data));
             } catch (IllegalArgumentException e) {
-                throw new KuboException("invalid cid: " + e.getMessage(), e);
+                throw new KuboApiException("invalid cid: " + e.getMessage(), e);
             }
             if (length < MIN_DIGEST_BYTES) {
-                throw new KuboException("digest too small: " + Hashes.name(hash).orElse("") + " digest got " + length
-                        + " bytes, minimum " + MIN_DIGEST_BYTES);
+                throw new KuboApiException(
+                        "digest too small: " + Hashes.name(hash).orElse("") + " digest got " + length
+                                + " bytes, minimum " + MIN_DIGEST_BYTES);
             }
             return sum;
         }
@@ -145,13 +146,13 @@ final class BlockCommands {
     /** Nobody could fetch a block under another one. */
     static Multihash accepted(Multihash sum) {
         if (!Hashes.isAccepted(sum.code())) {
-            throw new KuboException("potentially insecure hash functions not allowed");
+            throw new KuboApiException("potentially insecure hash functions not allowed");
         }
         return sum;
     }
 
     static long hashOf(String name) {
-        return Hashes.code(name).orElseThrow(() -> new KuboException("unrecognized multihash function: " + name));
+        return Hashes.code(name).orElseThrow(() -> new KuboApiException("unrecognized multihash function: " + name));
     }
 
     private void remove(KuboCall call) throws IOException {

@@ -24,8 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
-import org.pinion.api.common.KuboException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DataModel;
@@ -114,7 +114,7 @@ final class DagCommands {
                 byte[] given = KuboCall.content(parts.content(), limit(call));
                 byte[] data = KuboCodecs.encode(store, KuboCodecs.decode(input, given));
                 if (data.length > limit(call)) {
-                    throw new KuboException("the encoded block has " + data.length + " bytes; blocks over "
+                    throw new KuboApiException("the encoded block has " + data.length + " bytes; blocks over "
                             + limit(call) + " can't be exchanged with other peers");
                 }
                 Cid cid = Cid.v1(store, BlockCommands.accepted(Hashes.sum(hash, data)));
@@ -156,7 +156,7 @@ final class DagCommands {
             for (String text : call.args("root")) {
                 ResolvedPath end = PathArgument.follow(PathArgument.parse(text), blocks);
                 if (!end.remainder().isEmpty()) {
-                    throw new KuboException("cannot return size for anything other than a DAG with a root CID");
+                    throw new KuboApiException("cannot return size for anything other than a DAG with a root CID");
                 }
                 Count count = new Count(end.target());
                 counts.add(count);
@@ -192,7 +192,7 @@ final class DagCommands {
     private void export(KuboCall call) throws IOException {
         boolean localOnly = call.flag("local-only", false);
         if (localOnly && !call.flag("offline", true)) {
-            throw new KuboException("--local-only implies --offline and cannot be combined with --offline=false;"
+            throw new KuboApiException("--local-only implies --offline and cannot be combined with --offline=false;"
                     + " please drop one of them");
         }
         try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
@@ -224,7 +224,7 @@ final class DagCommands {
     private void load(KuboCall call) throws IOException {
         boolean localOnly = call.flag("local-only", false);
         if (localOnly && call.has("pin-roots") && call.flag("pin-roots", true)) {
-            throw new KuboException("--local-only implies --pin-roots=false and cannot be combined with"
+            throw new KuboApiException("--local-only implies --pin-roots=false and cannot be combined with"
                     + " --pin-roots=true; please drop one of them");
         }
         boolean pinRoots = !localOnly && call.flag("pin-roots", true);
@@ -262,7 +262,7 @@ final class DagCommands {
             PinCommands.requireLocal(node, root, true, call.deadline());
             EmbeddedNode.await(node.connector().pin(Pin.of(root, PinOptions.NONE)), call.deadline());
             return "";
-        } catch (ClusterException | KuboException | DagWalkException e) {
+        } catch (ClusterException | KuboApiException | DagWalkException e) {
             return String.valueOf(e.getMessage());
         }
     }
@@ -280,14 +280,14 @@ final class DagCommands {
         void read(CarReader car, Keep keep, Set<Cid> roots) throws IOException {
             roots.addAll(car.roots());
             if (roots.size() > MAX_ROOTS) {
-                throw new KuboException("the archives have more than " + MAX_ROOTS + " roots; import them in parts");
+                throw new KuboApiException("the archives have more than " + MAX_ROOTS + " roots; import them in parts");
             }
             List<Block> group = new ArrayList<>();
             int groupBytes = 0;
             for (Block block = car.next(); block != null; block = car.next()) {
                 int size = block.data().length;
                 if (size > maxBlockBytes) {
-                    throw new KuboException("block " + block.cid() + " has " + size + " bytes; blocks over "
+                    throw new KuboApiException("block " + block.cid() + " has " + size + " bytes; blocks over "
                             + maxBlockBytes + " can't be exchanged with other peers");
                 }
                 blocks++;

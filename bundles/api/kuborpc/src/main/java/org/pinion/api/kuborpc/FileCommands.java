@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagPb;
@@ -62,12 +62,12 @@ final class FileCommands {
     private void cat(KuboCall call) throws IOException {
         long offset = call.number("offset", 0);
         if (offset < 0) {
-            throw new KuboException("cannot specify negative offset");
+            throw new KuboApiException("cannot specify negative offset");
         }
         boolean limited = call.has("length");
         long length = call.number("length", Long.MAX_VALUE);
         if (length < 0) {
-            throw new KuboException("cannot specify negative length");
+            throw new KuboApiException("cannot specify negative length");
         }
         List<String> paths = call.args("ipfs-path");
         try (BlockFetcher blocks = call.blocks(node)) {
@@ -107,10 +107,10 @@ final class FileCommands {
 
     static long fileBytes(UnixFsStat stat) {
         if (stat.isDirectory()) {
-            throw new KuboException("this dag node is a directory");
+            throw new KuboApiException("this dag node is a directory");
         }
         if (stat.type() == UnixFsType.SYMLINK) {
-            throw new KuboException("this dag node is a symbolic link; it cannot be read as a file");
+            throw new KuboApiException("this dag node is a symbolic link; it cannot be read as a file");
         }
         return stat.fileBytes();
     }
@@ -135,7 +135,7 @@ final class FileCommands {
                         out.put(KuboJson.object(
                                 "Objects", List.of(KuboJson.object("Hash", text, "Links", List.of(row)))));
                     } else if (++count[0] > MAX_ROWS) {
-                        throw new KuboException("more than " + MAX_ROWS + " entries; use stream=true");
+                        throw new KuboApiException("more than " + MAX_ROWS + " entries; use stream=true");
                     } else {
                         rows.computeIfAbsent(entry.name(), name -> new ArrayList<>(1))
                                 .add(row);
@@ -273,18 +273,18 @@ final class FileCommands {
     private void filesRead(KuboCall call) throws IOException {
         long offset = call.number("offset", 0);
         if (offset < 0) {
-            throw new KuboException("cannot specify negative offset");
+            throw new KuboApiException("cannot specify negative offset");
         }
         long count = call.number("count", Long.MAX_VALUE);
         if (count < 0) {
-            throw new KuboException("cannot specify negative 'count'");
+            throw new KuboApiException("cannot specify negative 'count'");
         }
         try (BlockFetcher blocks = call.blocks(node)) {
             Cid cid = immutable(call.queryArg("path"), blocks);
             UnixFsReader reader = new UnixFsReader(blocks);
             long size = fileBytes(reader.stat(cid));
             if (offset > size) {
-                throw new KuboException("offset was past end of file (" + offset + " > " + size + ")");
+                throw new KuboApiException("offset was past end of file (" + offset + " > " + size + ")");
             }
             try (OutputStream out = Reply.bytes(call, "text/plain", -1)) {
                 reader.copy(cid, offset, Math.min(count, size - offset), out);

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.zip.Deflater;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.tar.UnixFsTar;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
@@ -40,7 +40,7 @@ final class GetCommand {
         boolean compress = call.flag("compress", false);
         int level = call.integer("compression-level", Deflater.DEFAULT_COMPRESSION);
         if (level < -1 || level > 9) {
-            throw new KuboException("compression level must be between 1 and 9");
+            throw new KuboApiException("compression level must be between 1 and 9");
         }
         IpfsPath path = PathArgument.parse(call.arg("ipfs-path"));
         try (BlockFetcher blocks = call.blocks(node)) {
@@ -49,7 +49,7 @@ final class GetCommand {
             UnixFsStat stat = reader.stat(cid);
             boolean folder = stat.isDirectory();
             if (compress && folder && !call.flag("archive", false)) {
-                throw new KuboException("file is not regular: compress needs archive for a directory");
+                throw new KuboApiException("file is not regular: compress needs archive for a directory");
             }
             List<String> names = path.names();
             String name = names.isEmpty() ? path.root().toString() : names.get(names.size() - 1);

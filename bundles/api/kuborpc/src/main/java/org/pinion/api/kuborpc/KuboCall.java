@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -253,8 +253,8 @@ final class KuboCall {
     static byte[] content(InputStream in, int maxBytes) throws IOException {
         byte[] bytes = in.readNBytes(maxBytes + 1);
         if (bytes.length > maxBytes) {
-            throw new KuboException("produced block is over " + maxBytes + " bytes: big blocks can't be exchanged with"
-                    + " other peers");
+            throw new KuboApiException("produced block is over " + maxBytes
+                    + " bytes: big blocks can't be exchanged with" + " other peers");
         }
         return bytes;
     }

@@ -31,7 +31,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
@@ -236,7 +236,7 @@ public final class KuboRpcApi implements HttpApi {
 
     private static void failed(Exchange exchange, Command command, int status, Exception failure) throws IOException {
         LOG.debug("{} {}", command.name(), exchange.request().rawTarget(), failure);
-        if (!(failure instanceof KuboException
+        if (!(failure instanceof KuboApiException
                 || failure instanceof DagWalkException
                 || failure instanceof ClusterException
                 || failure instanceof IOException)) {

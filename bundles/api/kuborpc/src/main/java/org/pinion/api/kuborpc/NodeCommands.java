@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
@@ -84,7 +84,7 @@ final class NodeCommands {
         PeerId id = own.id();
         for (String asked : call.anyArgs()) {
             if (id == null || !asked.equals(id.toString())) {
-                throw new KuboException("only the node's own id is known; " + asked + " is another one");
+                throw new KuboApiException("only the node's own id is known; " + asked + " is another one");
             }
         }
         String key = id == null
@@ -171,7 +171,7 @@ final class NodeCommands {
         List<String> args = call.queryArgs("key");
         String key = args.get(0);
         if (key.equalsIgnoreCase("Identity.PrivKey") || key.equalsIgnoreCase("Identity")) {
-            throw new KuboException("cannot show or change private key through API");
+            throw new KuboApiException("cannot show or change private key through API");
         }
         if (args.size() > 1) {
             throw UnsupportedCommands.program("changing " + key);
@@ -181,7 +181,7 @@ final class NodeCommands {
             Map<?, ?> fields = value instanceof Map<?, ?> map ? map : new LinkedHashMap<>();
             value = fields.get(name);
             if (value == null) {
-                throw new KuboException("failed to get config value: \"" + key + " not found\"");
+                throw new KuboApiException("failed to get config value: \"" + key + " not found\"");
             }
         }
         Reply.single(call, KuboJson.object("Key", key, "Value", value));

@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
-import org.pinion.api.common.KuboException;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -37,7 +37,7 @@ final class PathArgument {
     /** Accepts {@code /ipfs/<cid>/a}, {@code ipfs://<cid>/a}, both also with {@code ipld}, and {@code <cid>/a}. */
     static IpfsPath parse(String given) {
         if (given.length() > MAX_CHARS) {
-            throw new KuboException("invalid path: it has more than " + MAX_CHARS + " characters");
+            throw new KuboApiException("invalid path: it has more than " + MAX_CHARS + " characters");
         }
         String text = withoutScheme(given);
         try {
@@ -48,7 +48,7 @@ final class PathArgument {
             }
             return path;
         } catch (InvalidPathException e) {
-            throw new KuboException(String.valueOf(e.getMessage()), e);
+            throw new KuboApiException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -81,7 +81,7 @@ final class PathArgument {
         try {
             return KuboCodecs.resolver(blocks).resolve(path);
         } catch (NoSuchEntryException e) {
-            throw new KuboException(
+            throw new KuboApiException(
                     e.isLastKey() ? "key not found: \"" + e.name() + "\"" : String.valueOf(e.getMessage()), e);
         }
     }

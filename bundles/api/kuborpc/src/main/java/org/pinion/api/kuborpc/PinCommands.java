@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.BlockSource;
@@ -90,7 +90,7 @@ final class PinCommands {
     static void checkName(String name) {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_NAME_BYTES) {
-            throw new KuboException("pin name is " + bytes + " bytes (max " + MAX_NAME_BYTES + " bytes)");
+            throw new KuboApiException("pin name is " + bytes + " bytes (max " + MAX_NAME_BYTES + " bytes)");
         }
     }
 
@@ -110,9 +110,9 @@ final class PinCommands {
             for (Cid root : roots) {
                 try {
                     out.await(node.connector().pin(pin(root, recursive)));
-                } catch (KuboException | ClusterException e) {
+                } catch (KuboApiException | ClusterException e) {
                     String before = pinned.isEmpty() ? "" : "; pinned before it: " + String.join(" ", pinned);
-                    throw new KuboException("pin: " + e.getMessage() + before, e);
+                    throw new KuboApiException("pin: " + e.getMessage() + before, e);
                 }
                 node.pins().namePin(root, name);
                 pinned.add(cids.of(root));
@@ -128,8 +128,8 @@ final class PinCommands {
         }
         try {
             requireLocal(node, root, recursive, call.deadline());
-        } catch (KuboException | DagWalkException e) {
-            throw new KuboException("pin: " + e.getMessage(), e);
+        } catch (KuboApiException | DagWalkException e) {
+            throw new KuboApiException("pin: " + e.getMessage(), e);
         }
     }
 
@@ -153,7 +153,7 @@ final class PinCommands {
             throws IOException, InterruptedException {
         for (Cid root : roots) {
             if (!recursive && recorded(root, true, call) == IpfsPinStatus.RECURSIVE) {
-                throw new KuboException("pin: " + root + " already pinned recursively");
+                throw new KuboApiException("pin: " + root + " already pinned recursively");
             }
         }
         for (Cid root : roots.size() > 1 ? roots : List.<Cid>of()) {
@@ -161,7 +161,7 @@ final class PinCommands {
                 try {
                     out.await(node.fetching().getBlock(root));
                 } catch (ClusterException e) {
-                    throw new KuboException("pin: " + e.getMessage() + "; nothing was pinned", e);
+                    throw new KuboApiException("pin: " + e.getMessage() + "; nothing was pinned", e);
                 }
             }
         }
@@ -228,11 +228,11 @@ final class PinCommands {
         for (Cid root : roots) {
             boolean whole = recorded(root, true, call) == IpfsPinStatus.RECURSIVE;
             if (whole && !recursive) {
-                throw new KuboException(root + " is pinned recursively");
+                throw new KuboApiException(root + " is pinned recursively");
             }
             if (!whole && recorded(root, false, call) != IpfsPinStatus.DIRECT) {
                 String which = roots.size() == 1 ? "" : ": " + root + "; nothing was unpinned";
-                throw new KuboException("not pinned or pinned indirectly" + which);
+                throw new KuboApiException("not pinned or pinned indirectly" + which);
             }
         }
         for (Cid root : new LinkedHashSet<>(roots)) {
@@ -251,11 +251,11 @@ final class PinCommands {
             Cid from = PathArgument.resolve(args.get(0), blocks);
             Cid to = PathArgument.resolve(args.get(1), blocks);
             if (recorded(from, true, call) != IpfsPinStatus.RECURSIVE) {
-                throw new KuboException("'from' cid was not recursively pinned already");
+                throw new KuboApiException("'from' cid was not recursively pinned already");
             }
             if (!from.equals(to)) {
                 if (status(to, true, call) == IpfsPinStatus.RECURSIVE) {
-                    throw new KuboException("'to' cid was already recursively pinned");
+                    throw new KuboApiException("'to' cid was already recursively pinned");
                 }
                 checkOffline(to, true, call);
                 CompletableFuture<Void> pinning = node.connector().pin(pin(to, true));

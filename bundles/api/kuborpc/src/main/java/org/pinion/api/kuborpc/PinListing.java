@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.dag.walk.VisitedCids;
@@ -45,7 +45,8 @@ final class PinListing {
     void list(KuboCall call) throws IOException {
         String type = call.option("type", "all");
         if (!Set.of("direct", "indirect", "recursive", "all").contains(type)) {
-            throw new KuboException("invalid type '" + type + "', must be one of {direct, indirect, recursive, all}");
+            throw new KuboApiException(
+                    "invalid type '" + type + "', must be one of {direct, indirect, recursive, all}");
         }
         Listing out = new Listing(call);
         if (call.anyArgs().isEmpty()) {
@@ -103,7 +104,7 @@ final class PinListing {
             }
             keys.put(cids.of(cid), KuboJson.object("Type", type, "Name", name));
             if (keys.size() > MAX_ROWS) {
-                throw new KuboException("there are more than " + MAX_ROWS + " pins; use stream=true");
+                throw new KuboApiException("there are more than " + MAX_ROWS + " pins; use stream=true");
             }
         }
 
@@ -175,7 +176,7 @@ final class PinListing {
         }
         String through = type.equals("indirect") || type.equals("all") ? holder(cid, call) : "";
         if (through.isEmpty()) {
-            throw new KuboException("path '" + text + "' is not pinned");
+            throw new KuboApiException("path '" + text + "' is not pinned");
         }
         return "indirect through " + through;
     }

@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
@@ -82,7 +82,7 @@ final class RefCommands {
         String format = call.option("format", "<dst>");
         if (call.flag("edges", false)) {
             if (!format.equals("<dst>")) {
-                throw new KuboException("using format argument with edges is not allowed");
+                throw new KuboApiException("using format argument with edges is not allowed");
             }
             format = "<src> -> <dst>";
         }
@@ -139,7 +139,7 @@ final class RefCommands {
                     edges.add(new Edge(cid, link.cid(), link.name(), level));
                 }
             } catch (IllegalArgumentException e) {
-                throw new KuboException("block " + cid + ": " + e.getMessage(), e);
+                throw new KuboApiException("block " + cid + ": " + e.getMessage(), e);
             }
         } else {
             DagWalker.links(cid, data).forEach(link -> edges.add(new Edge(cid, link, "", level)));

@@ -16,7 +16,7 @@ package org.pinion.api.kuborpc;
 import java.io.IOException;
 import java.util.List;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.RepoGc;
@@ -86,7 +86,7 @@ final class RepoCommands {
             if (listed || streamErrors) {
                 out.flush();
             }
-            throw new KuboException("encountered " + failures + " errors during gc run: " + lastError);
+            throw new KuboApiException("encountered " + failures + " errors during gc run: " + lastError);
         }
         out.flush();
     }

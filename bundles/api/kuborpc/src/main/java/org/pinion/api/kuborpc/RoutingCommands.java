@@ -21,7 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.ProviderStream;
 import org.pinion.ipld.dag.walk.DagWalker;
@@ -81,14 +81,14 @@ final class RoutingCommands {
         try {
             return Cid.parse(bare);
         } catch (IllegalArgumentException e) {
-            throw new KuboException("invalid CID \"" + text + "\": " + e.getMessage(), e);
+            throw new KuboApiException("invalid CID \"" + text + "\": " + e.getMessage(), e);
         }
     }
 
     private void findProviders(KuboCall call) throws IOException {
         int most = call.integer("num-providers", USUAL_PROVIDERS);
         if (most < 1) {
-            throw new KuboException("number of providers must be greater than 0");
+            throw new KuboApiException("number of providers must be greater than 0");
         }
         Cid cid = cid(call.queryArg("key"));
         try (ProviderStream search = new ProviderStream(routing(), cid, Math.min(most, MOST_PROVIDERS))) {
@@ -106,11 +106,11 @@ final class RoutingCommands {
         try {
             peer = PeerId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new KuboException("failed to parse peer ID: " + e.getMessage(), e);
+            throw new KuboApiException("failed to parse peer ID: " + e.getMessage(), e);
         }
         PeerId own = EmbeddedNode.await(node.connector().id(), call.deadline()).id();
         if (own != null && own.equals(peer)) {
-            throw new KuboException("cannot query DHT for the node's own peer ID");
+            throw new KuboApiException("cannot query DHT for the node's own peer ID");
         }
         List<Multiaddr> addresses = EmbeddedNode.await(routing().findPeer(peer), call.deadline());
         Reply.single(call, event(FINAL_PEER, peer, addresses));
@@ -143,7 +143,7 @@ final class RoutingCommands {
         for (String text : call.args("key")) {
             Cid cid = cid(text);
             if (!node.blocks().contains(cid)) {
-                throw new KuboException("block " + cid + " not found locally, cannot provide");
+                throw new KuboApiException("block " + cid + " not found locally, cannot provide");
             }
             roots.add(cid);
         }
@@ -176,7 +176,7 @@ final class RoutingCommands {
         try {
             EmbeddedNode.await(routing.provide(now), call.deadline());
         } catch (ClusterException e) {
-            throw new KuboException("cannot provide: " + e.getMessage(), e);
+            throw new KuboApiException("cannot provide: " + e.getMessage(), e);
         }
         done.accept(now);
     }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -83,10 +83,10 @@ final class SwarmCommands {
             try {
                 address = Multiaddr.parse(text);
             } catch (IllegalArgumentException e) {
-                throw new KuboException("failed to parse multiaddr \"" + text + "\": " + e.getMessage(), e);
+                throw new KuboApiException("failed to parse multiaddr \"" + text + "\": " + e.getMessage(), e);
             }
             PeerId peer = address.peerId()
-                    .orElseThrow(() -> new KuboException("invalid p2p multiaddr: " + text + " has no /p2p"));
+                    .orElseThrow(() -> new KuboApiException("invalid p2p multiaddr: " + text + " has no /p2p"));
             List<Multiaddr> addresses = targets.computeIfAbsent(peer, key -> new ArrayList<>());
             if (!address.withoutPeerId().isEmpty()) {
                 addresses.add(address.withoutPeerId());
@@ -103,7 +103,7 @@ final class SwarmCommands {
             try {
                 EmbeddedNode.await(node.network().dial(target.peer(), target.addresses()), call.deadline());
             } catch (ClusterException e) {
-                throw new KuboException("connect " + target.peer() + " failure: " + e.getMessage(), e);
+                throw new KuboApiException("connect " + target.peer() + " failure: " + e.getMessage(), e);
             }
             done.add("connect " + target.peer() + " success");
         }

@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 
 /** {@code encoding=text}: the results of commands as Kubo's command line prints them. */
 final class TextEncoding {
@@ -109,7 +109,7 @@ final class TextEncoding {
         }
         ResultView root = result.get("Root");
         if (!root.text("PinErrorMsg").isEmpty()) {
-            throw new KuboException("pinning root \"" + root.text("Cid") + "\" FAILED: " + root.text("PinErrorMsg"));
+            throw new KuboApiException("pinning root \"" + root.text("Cid") + "\" FAILED: " + root.text("PinErrorMsg"));
         }
         return "Pinned root\t" + root.text("Cid") + "\tsuccess\n";
     }

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboException;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -37,7 +37,7 @@ final class VerifyCommands {
         integrity(node).verifyBlocks(report);
         if (report.corrupt + report.incomplete > 0) {
             report.out.flush();
-            throw new KuboException("verify complete, " + report.corrupt + " blocks corrupt, " + report.incomplete
+            throw new KuboApiException("verify complete, " + report.corrupt + " blocks corrupt, " + report.incomplete
                     + " pins incomplete; " + ADVICE);
         }
         report.say("verify complete, all blocks validated.");

@@ -20,8 +20,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
-import org.pinion.api.common.KuboException;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.PbNode;
@@ -40,7 +40,7 @@ class PathArgumentTest {
         assertThat(PathArgument.parse(HELLO).root()).isEqualTo(Cid.parse(HELLO));
         assertThatThrownBy(() -> PathArgument.parse("/ipns/x")).isInstanceOf(ClusterException.class);
         for (String bad : List.of("", "/", "/ipfs/", "bad", "/ipfs/bad", "/x/" + HELLO)) {
-            assertThatThrownBy(() -> PathArgument.parse(bad)).isInstanceOf(KuboException.class);
+            assertThatThrownBy(() -> PathArgument.parse(bad)).isInstanceOf(KuboApiException.class);
         }
         assertThatThrownBy(() -> PathArgument.parse("x".repeat(20_000))).hasMessageContaining("characters");
     }

@@ -14,28 +14,28 @@
 package org.pinion.api.common;
 
 /** A request failed. Clients display the message; it is Kubo's wherever they may match on it. */
-public final class KuboException extends RuntimeException {
+public final class KuboApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final String TIMEOUT = "context deadline exceeded";
 
     /** A failure without a cause. */
-    public KuboException(String message) {
+    public KuboApiException(String message) {
         super(message);
     }
 
     /** A failure with its cause. */
-    public KuboException(String message, Throwable cause) {
+    public KuboApiException(String message, Throwable cause) {
         super(message, cause);
     }
 
     /** The request's timeout has expired. */
-    static KuboException timeout() {
-        return new KuboException(TIMEOUT);
+    static KuboApiException timeout() {
+        return new KuboApiException(TIMEOUT);
     }
 
     /** The client has disconnected, or the server is stopping. */
-    static KuboException cancelled() {
-        return new KuboException("context canceled");
+    static KuboApiException cancelled() {
+        return new KuboApiException("context canceled");
     }
 
     /** Whether the request's timeout has expired. */
