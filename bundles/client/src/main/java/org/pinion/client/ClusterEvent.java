@@ -27,7 +27,7 @@ import org.pinion.spi.TrackerStatus;
  * @param id what to go on behind, see {@link ClusterClient#events}
  * @param type {@code pin_added}, {@code pin_removed}, {@code status_changed}, {@code peer_up}, {@code peer_down},
  *     {@code alert}; {@code reset}: events before this one are lost, so lists have to be read again; {@code cut}: the same,
- *     and the stream ends
+ *     and the stream ends. A type with a dot is published by a bundle; only its {@code at} is read
  * @param at when it happened; null with {@code reset} and {@code cut}
  * @param pin of {@code pin_added}, which also stands for a change, and of {@code pin_removed}
  * @param peer of {@code peer_up}, {@code peer_down} and {@code status_changed}

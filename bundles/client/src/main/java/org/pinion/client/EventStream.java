@@ -118,7 +118,8 @@ public final class EventStream implements Cursor<ClusterEvent> {
             String reason = "";
         };
         json.object(field -> {
-            switch (field) {
+            // the fields of a bundle's own event may have the names of ours, with other types
+            switch (type.indexOf('.') < 0 || field.equals("at") ? field : "") {
                 case "at" -> it.at = json.time();
                 case "pin" -> it.pin = PinRecords.pin(json);
                 case "peer" -> it.peer = json.peer();

@@ -69,7 +69,7 @@ public interface PinCalls {
     }
 
     /**
-     * Leaves away what the peer stores of past changes and does not need, as {@link
+     * Compacts the history that the peer stores, as {@link
      * org.pinion.spi.consensus.History#compact} does. Pinion peers under crdt only.
      */
     default HistoryReport compactState(boolean dryRun, boolean force) {

@@ -74,6 +74,10 @@ public abstract class StreamedBody {
         } catch (SourceFailure e) {
             failure = e.reason();
             connection.close();
+        } catch (RuntimeException e) {
+            // the reader would otherwise wait forever for the response to a request that never ends
+            failure = new IOException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+            connection.close();
         } catch (IOException serverEnded) {
             // the server answers before it closes: the reader will see why
             return;

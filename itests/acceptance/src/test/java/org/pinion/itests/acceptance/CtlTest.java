@@ -59,7 +59,7 @@ class CtlTest {
             "pin ls --filter pin --sort added --reverse|CID",
             "pin update CID bafkqaayaaaaa|bafkqaayaaaaa",
             "pin rm bafkqaayaaaaa|bafkqaayaaaaa",
-            "state compact --dry-run|would leave away: ",
+            "state compact --dry-run|would prune: ",
             "state export --file FILE|",
             "state import --replace FILE|unchanged: ",
             "status --filter pinned,error|PINNED",

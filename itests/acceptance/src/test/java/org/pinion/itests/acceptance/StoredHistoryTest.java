@@ -26,7 +26,7 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** What is stored of changes that are over is left away while the cluster runs, and a new peer needs none of it. */
+/** The stored history is compacted while the cluster runs, and a new peer needs none of it. */
 class StoredHistoryTest {
     private static final int CHANGES = 1500;
     private static final int STAY = 5;
@@ -51,10 +51,9 @@ class StoredHistoryTest {
             awaitPins(second, pins);
 
             assertThat(first.ctl("state", "compact", "--dry-run").expectSuccess())
-                    .matches("would leave away: [12][0-9]{3} groups of changes, [0-9]+ marks of removed pins, about"
-                            + " [0-9]+ MiB\n");
+                    .matches("would prune: [12][0-9]{3} deltas, [0-9]+ tombstones, about [0-9]+ MiB\n");
             for (TestPeer peer : List.of(first, second)) {
-                assertThat(peer.ctl("state", "compact").expectSuccess()).startsWith("left away: ");
+                assertThat(peer.ctl("state", "compact").expectSuccess()).startsWith("pruned: ");
             }
             late.knows(List.of(first, second));
             late.start();

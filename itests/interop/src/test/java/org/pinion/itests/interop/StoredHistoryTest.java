@@ -61,7 +61,7 @@ class StoredHistoryTest {
             assertThat(refused.out() + refused.err()).contains(theirs.id());
             for (Member ours : List.of(first, second)) {
                 assertThat(ours.ourCtl("state", "compact", "--force").expectSuccess())
-                        .startsWith("left away: ");
+                        .startsWith("pruned: ");
             }
 
             String byTheirs = InlineCids.of("by the reference afterwards");

@@ -28,7 +28,7 @@ public final class AddFlags {
     /** What is taken, and what is printed. */
     public static List<Option> scope() {
         return List.of(
-                Option.flag("add folders with what is in them", "recursive", "r"),
+                Option.flag("add directories recursively", "recursive", "r"),
                 Option.flag("print CIDs only", "quiet", "q"),
                 Option.flag("print the last CID only", "quieter", "Q"));
     }
@@ -38,23 +38,27 @@ public final class AddFlags {
         return List.of(
                 Option.flag("add without pinning", "no-pin"),
                 Option.flag("wait until the content is pinned", "wait"),
-                Option.duration("0s", "give up waiting after this duration", "wait-timeout", "wt"),
-                Option.flag("put a folder around everything", "wrap-with-directory", "w"),
-                Option.text("unixfs", "unixfs or car", "format"),
-                Option.text("", "balanced or trickle", "layout"),
-                Option.flag("also take files that begin with a dot from folders", "hidden", "H"),
-                Option.text("size-262144", "size-<bytes>, rabin[-min-avg-max] or buzhash", "chunker", "s"),
-                Option.flag("leaves are raw blocks", "raw-leaves"),
-                Option.number("0", "0 or 1", "cid-version"),
+                Option.duration("0s", "stop waiting after this duration; 0s means no limit", "wait-timeout", "wt"),
+                Option.flag("wrap the content in a directory", "wrap-with-directory", "w"),
+                Option.text("unixfs", "input format: unixfs or car", "format"),
+                Option.text("", "DAG layout: balanced or trickle", "layout"),
+                Option.flag("include hidden files, whose names begin with a dot", "hidden", "H"),
+                Option.text(
+                        "size-262144",
+                        "chunking algorithm: size-<bytes>, rabin[-min-avg-max] or buzhash",
+                        "chunker",
+                        "s"),
+                Option.flag("use raw blocks as leaves", "raw-leaves"),
+                Option.number("0", "CID version: 0 or 1", "cid-version"),
                 Option.text("sha2-256", "hash function", "hash"),
-                Option.text("", "import profile of Kubo, like unixfs-v1-2025; options beside it win", "profile"));
+                Option.text("", "Kubo import profile, such as unixfs-v1-2025; other options override it", "profile"));
     }
 
     /** How it is split over the peers. */
     public static List<Option> shards() {
         return List.of(
-                Option.flag("split over the peers in shards", "shard"),
-                Option.number("104857600", "bytes of a shard", "shard-size"));
+                Option.flag("split the content into shards across the peers", "shard"),
+                Option.number("104857600", "size of a shard, in bytes", "shard-size"));
     }
 
     /**

@@ -37,15 +37,14 @@ import org.pinion.spi.adder.AddParams;
 /** {@code add}: sends files while it prints what was added. */
 final class AddCommand {
     private static final String ABOUT = """
-            Adds files, folders and what is behind http and https URLs; the contacted peer makes the blocks and gives them to \
-            the peers that shall pin them. The CIDs are those of ipfs add with the same options. Several paths are put into \
-            one folder. In the shell of a peer, files are those of its machine, read with its rights.
-
-            With --format car a CAR file with a single root is imported, and options about blocks have no effect.
-
-            With --local the blocks go to the contacted peer, which is faster; the others fetch them when they pin.
-
-            A replication factor of -1 means every peer, 0 the cluster's default.
+            Adds files, directories and the content of http and https URLs. The contacted peer builds the blocks and \
+            sends them to the peers that will pin them. The CIDs are the same as those of ipfs add with the same \
+            options. Several paths are wrapped in one directory. In a peer's shell, files are read on the peer's \
+            machine with the peer's permissions.
+            With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
+            With --local, the blocks are sent only to the contacted peer, which is faster; the other peers fetch them \
+            when they pin.
+            A replication factor of -1 means every peer, and 0 means the cluster's default.
             """;
 
     private final CommandRun call;
@@ -68,28 +67,31 @@ final class AddCommand {
     static Command<CommandRun> command() {
         List<Option> options = new ArrayList<>();
         options.addAll(AddFlags.scope());
-        options.add(Option.flag("print everything at the end", "no-stream"));
-        options.add(Option.flag("show the progress even when the output is no terminal", "progress", "p"));
+        options.add(Option.flag("print the output at the end instead of streaming it", "no-stream"));
+        options.add(Option.flag("show progress even if the output is not a terminal", "progress", "p"));
         options.add(Option.flag("send blocks to the contacted peer only", "local"));
-        options.addAll(PinFlags.description("peers to prefer, with commas"));
+        options.addAll(PinFlags.description("comma-separated peers to allocate first"));
         options.addAll(PinFlags.replication());
         options.addAll(AddFlags.blocks());
-        options.add(Option.flag("put small blocks into their CIDs", "inline"));
-        options.add(Option.number("32", "longest block for inline, in bytes", "inline-limit"));
+        options.add(Option.flag("inline small blocks into their CIDs", "inline"));
+        options.add(Option.number("32", "largest block to inline, in bytes", "inline-limit"));
         options.addAll(AddFlags.shards());
-        options.add(Option.flag("refer to URLs instead of copying", "nocopy"));
+        options.add(Option.flag("reference the content of URLs instead of copying it", "nocopy"));
         return new Command<>(
                 "add",
                 List.of(new Argument("path", true, true, Source.FILE)),
-                "Add files and folders and pin them; - is standard input",
+                "Add files and directories and pin them; - is standard input",
                 ABOUT,
                 List.of(
-                        Example.of("{} -r --name photos --rmin 2 --rmax 3 photos/", "adds files, folders, URLs"),
-                        Example.of("{} --format car -Q site.car", "imports a CAR file, prints the root only"),
+                        Example.of(
+                                "{} -r --name photos --rmin 2 --rmax 3 photos/",
+                                "adds a directory and pins it on two or three peers"),
+                        Example.of("{} --format car -Q site.car", "imports a CAR file and prints only its root"),
                         Example.of(
                                 "{} --profile unixfs-v1-2025 site.html",
-                                "the CIDs that Kubo makes with this import profile"),
-                        Example.outside("tar c . | {} --expire-in 72h -", "standard input, in a pin with an end")),
+                                "produces the same CIDs as Kubo with this import profile"),
+                        Example.outside(
+                                "tar c . | {} --expire-in 72h -", "adds standard input with a pin that expires")),
                 options,
                 call -> new AddCommand(call).run());
     }

@@ -23,10 +23,10 @@ public final class Catalogue {
     private static final Map<String, String> GROUPS = Map.of(
             "peers", "List and remove peers of the cluster",
             "pin", "Pin, unpin and list items of the shared pin set",
-            "state", "Save the pin set, bring it back, make its history small",
-            "config", "Look at the settings of the peers",
-            "health", "How the cluster is doing",
-            "ipfs", "Look after the IPFS nodes of the peers");
+            "state", "Export, import and compact the pin set",
+            "config", "Inspect the settings of the peers",
+            "health", "Show the health of the cluster",
+            "ipfs", "Maintain the IPFS nodes of the peers");
     /** First words, in the order of the help. */
     private static final List<String> FIRST = List.of(
             "id",

@@ -36,7 +36,11 @@ public enum Encoding {
 
     /** The option that chooses one. */
     public static Option option() {
-        return Option.text("text", "text, json, table, or json-v0 (shapes of version 0.11)", "encoding", "enc")
+        return Option.text(
+                        "text",
+                        "output format: text, json, table, or json-v0 (the JSON of version 0.11)",
+                        "encoding",
+                        "enc")
                 .such(List.of("text", "json", "table", "json-v0"));
     }
 

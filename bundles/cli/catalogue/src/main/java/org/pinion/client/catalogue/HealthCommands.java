@@ -47,25 +47,26 @@ final class HealthCommands {
                         List.of(),
                         "Draw the connections between peers (DOT)",
                         """
-                        Asks all peers for their connections, and those of their IPFS nodes, and prints a graph in the DOT \
-                        language, whatever the encoding.
+                        Collects the connections of all peers and of their IPFS nodes, and prints them as a graph in \
+                        the DOT language. The encoding has no effect.
                         """,
                         List.of(
-                                Example.outside("{} | dot -Tsvg > cluster.svg", "connections, in the DOT language"),
-                                Example.of("{} --file /tmp/cluster.dot", "connections, as a file in the DOT language")),
+                                Example.outside("{} | dot -Tsvg > cluster.svg", "draws the connections with Graphviz"),
+                                Example.of("{} --file /tmp/cluster.dot", "writes the connections to a DOT file")),
                         List.of(
                                 Option.text("", "write to this file", "file", "f"),
-                                Option.flag("also IPFS nodes outside of the cluster", "all-ipfs-peers")),
+                                Option.flag("include IPFS nodes outside the cluster", "all-ipfs-peers")),
                         HealthCommands::graph),
                 new Command<>(
                         "health metrics",
                         List.of(Argument.perhaps("name", Source.METRIC)),
-                        "List the latest metrics of a name, or all names",
+                        "List the latest metrics with a name, or all metric names",
                         """
-                        The metrics that the contacted peer holds of all peers, as long as they are valid. Usual names are ping, \
-                        freespace, reposize, pinqueue, numpin and tag:<name>; which there are depends on the informers.
+                        Lists the unexpired metrics that the contacted peer has received from all peers. Common names \
+                        are ping, freespace, reposize, pinqueue, numpin and tag:<name>; the configured informers \
+                        decide which exist.
                         """,
-                        List.of(Example.of("{} freespace", "names of metrics, or the metrics of a name")),
+                        List.of(Example.of("{} freespace", "lists the free space that each peer reports")),
                         List.of(),
                         HealthCommands::metrics),
                 new Command<>(
@@ -73,60 +74,61 @@ final class HealthCommands {
                         List.of(),
                         "List the latest alerts",
                         """
-                        An alert is made when a metric of a peer has expired, as when that peer is away. The contacted peer \
-                        remembers about a thousand; the newest come first.
+                        An alert is raised when a peer's metric expires, for example because that peer is unreachable. \
+                        The contacted peer keeps about a thousand alerts and lists the newest first.
                         """,
-                        List.of(Example.of("{}", "metrics that ran out, problems of peers")),
+                        List.of(Example.of("{}", "lists expired metrics and the problems of peers")),
                         List.of(),
                         HealthCommands::alerts),
                 new Command<>(
                         "health bandwidth",
                         List.of(),
-                        "Show what went over the cluster's network, by protocol",
-                        "Since the contacted peer started: bytes in both directions, and the rate of late.",
-                        List.of(Example.of("{}", "traffic by protocol")),
+                        "Show the traffic on the cluster network, by protocol",
+                        "Shows the bytes received and sent since the contacted peer started, and the current rates.",
+                        List.of(Example.of("{}", "shows the traffic by protocol")),
                         List.of(),
                         HealthCommands::bandwidth),
                 new Command<>(
                         "health components",
                         List.of(),
-                        "Show whether the peer is ready, and what it lacks",
-                        "For Pinion peers only. It is no failure when the peer is not ready.",
-                        List.of(Example.of("{}", "whether the peer is ready, and what it lacks")),
+                        "Show whether the peer is ready, and what is missing",
+                        "The command succeeds even if the peer is not ready. Pinion peers only.",
+                        List.of(Example.of("{}", "shows whether the peer is ready, and what is missing")),
                         List.of(),
                         HealthCommands::components),
                 new Command<>(
                         "health cluster",
                         List.of(),
-                        "List what is wrong with any peer of the cluster",
+                        "List the problems of all peers",
                         """
-                        For Pinion peers only. Each problem has a code that stays the same, the peer that it is at, since when, \
-                        and what to do; all codes are in docs/operating.md. It is no failure when there are problems.
+                        Each problem has a stable code, the affected peer, the time it began, and a next step. \
+                        docs/operate/troubleshooting.md lists all codes. The command succeeds even if there are \
+                        problems. Pinion peers only.
                         """,
-                        List.of(Example.of("{}", "what is wrong with any peer, and what to do")),
-                        List.of(Option.flag("also list what is over, the latest first", "past")),
+                        List.of(Example.of("{}", "lists the problems of all peers, each with a next step")),
+                        List.of(Option.flag("also list resolved problems, newest first", "past")),
                         HealthCommands::cluster),
                 new Command<>(
                         "health raft",
                         List.of(),
-                        "Show who leads, and how far every member is",
+                        "Show the Raft leader and the replication progress of each member",
                         """
-                        For Pinion peers under raft. Each member's last entry, the last one that is in its pin set, how many \
-                        it lacks of what was agreed on, and up to where its log may be cut off.
+                        Shows each member's last log index, its applied index, the number of committed entries that it \
+                        has not applied, and its snapshot index. Pinion peers under Raft only.
                         """,
-                        List.of(Example.of("{}", "who leads under raft, and how far every member is")),
+                        List.of(Example.of("{}", "shows the Raft leader and each member's progress")),
                         List.of(),
                         HealthCommands::raft),
                 new Command<>(
                         "ipfs gc",
                         List.of(),
-                        "Collect garbage on the IPFS nodes",
+                        "Run garbage collection on the IPFS nodes",
                         """
-                        Removes blocks that no pin needs from the IPFS nodes of all peers, or of the contacted one, and prints \
-                        what was removed.
+                        Removes unpinned blocks from the IPFS nodes of all peers, or of the contacted peer with \
+                        --local, and prints what was removed.
                         """,
-                        List.of(Example.of("{} --local", "garbage collection on the IPFS nodes")),
-                        List.of(Option.flag("on the contacted peer only", "local")),
+                        List.of(Example.of("{} --local", "runs garbage collection on the contacted peer's IPFS node")),
+                        List.of(Option.flag("run on the contacted peer only", "local")),
                         HealthCommands::collect));
     }
 

@@ -38,16 +38,16 @@ final class PeerCommands {
                         "id",
                         List.of(),
                         "Show the identity of the peer",
-                        "Its id, name and addresses, and those of its IPFS node.",
-                        List.of(Example.of("{}", "who the peer is, and its IPFS node")),
+                        "Shows the ID, name and addresses of the peer and of its IPFS node.",
+                        List.of(Example.of("{}", "shows the identity of the peer and of its IPFS node")),
                         List.of(),
                         PeerCommands::id),
                 new Command<>(
                         "version",
                         List.of(),
                         "Show the version of the peer",
-                        "The version of the reference whose behaviour is offered, and ours behind the plus sign.",
-                        List.of(Example.of("{}", "the peer's version")),
+                        "Shows the compatible IPFS Cluster version, followed by a plus sign and the Pinion version.",
+                        List.of(Example.of("{}", "shows the peer's version")),
                         List.of(),
                         PeerCommands::version),
                 new Command<>(
@@ -55,11 +55,11 @@ final class PeerCommands {
                         List.of(),
                         "List all peers",
                         """
-                        Asks every peer of the cluster who it is and prints the answers as they come. Peers that do not answer \
-                        are shown with the reason, and come last.
+                        Requests the identity of every peer and prints the responses as they arrive. Unreachable peers \
+                        come last, each with its error.
                         """,
-                        List.of(Example.of("{} --sort name", "all peers, those that fail with the reason")),
-                        Listing.options("id", "name", "version"),
+                        List.of(Example.of("{} --sort name", "lists all peers, unreachable ones with their error")),
+                        ListFormat.options("id", "name", "version"),
                         call -> listing(call).showAll(call, call.peers().peers())),
                 new Command<>(
                         "peers rm",
@@ -73,20 +73,20 @@ final class PeerCommands {
                         Under raft the peer then leaves the cluster and its daemon stops. Under crdt there is no membership \
                         to end, so the command fails after the drain: stop the peer, and it is forgotten.
                         """,
-                        List.of(Example.of(
-                                "{} 12D3KooW…", "moves a peer's pins to others and ends its membership (raft)")),
+                        List.of(Example.of("{} 12D3KooW…", "drains a peer and, under Raft, ends its membership")),
                         List.of(Option.flag("do not wait for the pins to move; content can be lost", "force")),
                         PeerCommands::remove),
                 new Command<>(
                         "config diff",
                         List.of(Argument.one("peer ID", Source.PEER)),
-                        "List settings that another peer has otherwise, and should not",
+                        "List cluster-wide settings that differ on another peer",
                         """
-                        Compares those settings of the contacted peer and of another one that should be the same in a whole \
-                        cluster: replication factors, trusted peers, what allocation goes by. Nothing secret is compared or shown. \
-                        For Pinion peers only.
+                        Compares the settings that should be the same throughout a cluster, such as replication \
+                        factors, trusted peers and allocation metrics, between the contacted peer and another one. \
+                        Secrets are neither compared nor shown. Pinion peers only.
                         """,
-                        List.of(Example.of("{} 12D3KooW…", "settings that differ between two peers and should not")),
+                        List.of(Example.of(
+                                "{} 12D3KooW…", "lists the cluster-wide settings that differ between two peers")),
                         List.of(),
                         PeerCommands::compare),
                 new Command<>(
@@ -99,7 +99,7 @@ final class PeerCommands {
                         peer trusts everybody. Unless the REST API has credentials, run it on the peer's machine. For Pinion \
                         peers only.
                         """,
-                        List.of(Example.of("{}", "the service.json that followers of this cluster need")),
+                        List.of(Example.of("{}", "prints the service.json that followers of this cluster need")),
                         List.of(),
                         PeerCommands::followerTemplate));
     }
@@ -165,9 +165,9 @@ final class PeerCommands {
                 call.encoding().isJson() ? call.json().peer(peer) : call.text().peer(peer));
     }
 
-    private static Listing<PeerInfo> listing(CommandRun call) {
+    private static ListFormat<PeerInfo> listing(CommandRun call) {
         PeerId leader = call.encoding() == Encoding.TABLE ? leader(call) : null;
-        return new Listing<>(
+        return new ListFormat<>(
                 call.text()::peer,
                 call.json()::peer,
                 call.json()::peer,

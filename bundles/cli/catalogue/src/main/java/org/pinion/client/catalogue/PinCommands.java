@@ -26,6 +26,8 @@ import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
 import org.pinion.client.pin.AwaitedStatus;
 import org.pinion.client.pin.PinFlags;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
@@ -47,28 +49,28 @@ final class PinCommands {
 
     private static Command<CommandRun> add() {
         List<Option> options = new ArrayList<>();
-        options.add(Option.number("0", "sets both replication factors when not 0", "replication", "r"));
+        options.add(Option.number("0", "set both replication factors, unless 0", "replication", "r"));
         options.addAll(PinFlags.replication());
-        options.addAll(PinFlags.description("peers to prefer, with commas"));
-        options.add(Option.text("recursive", "recursive or direct", "mode").such(List.of("direct", "recursive")));
+        options.addAll(PinFlags.description("comma-separated peers to allocate first"));
+        options.add(Option.text("recursive", "pin mode: recursive or direct", "mode")
+                .such(List.of("direct", "recursive")));
         options.addAll(AwaitedStatus.options());
         return new Command<>(
                 "pin add",
                 List.of(Argument.some("CID|Path", Source.CID)),
                 "Pin content on the cluster",
                 """
-                Puts an item into the shared pin set: peers are chosen, and their IPFS nodes fetch and pin it. A path that \
-                begins with /ipfs/, /ipns/ or /ipld/ is resolved first. Of several, one that is malformed is an error before the \
-                first is pinned. Prints the status one second later.
-
-                A replication factor of -1 means every peer, 0 the cluster's default. Peers in --allocations come first; the \
-                factors hold all the same.
+                Adds items to the shared pin set. Peers are allocated, and their IPFS nodes fetch and pin the content. \
+                A path that begins with /ipfs/, /ipns/ or /ipld/ is resolved first. If any argument is malformed, \
+                nothing is pinned. The status is printed one second later.
+                A replication factor of -1 means every peer, and 0 means the cluster's default. Peers in --allocations \
+                are allocated first, within the replication factors.
                 """,
                 List.of(
-                        Example.of("{} --wait --wait-timeout 5m bafy…", "pins, and waits until it is done"),
+                        Example.of("{} --wait --wait-timeout 5m bafy…", "pins a CID and waits until it is pinned"),
                         Example.of(
                                 "{} --mode direct --metadata kind=index /ipfs/bafy…/index.html",
-                                "a path, directly, with metadata")),
+                                "pins only the block at a path, with metadata")),
                 options,
                 PinCommands::add);
     }
@@ -108,10 +110,10 @@ final class PinCommands {
                 List.of(Argument.some("CID|Path", Source.CID)),
                 "Unpin content",
                 """
-                Takes an item out of the shared pin set, at once; the IPFS nodes unpin it after that. Prints the status one \
-                second later.
+                Removes items from the shared pin set immediately; the IPFS nodes unpin them afterwards. The status is \
+                printed one second later.
                 """,
-                List.of(Example.of("{} bafy…", "unpins")),
+                List.of(Example.of("{} bafy…", "unpins a CID")),
                 AwaitedStatus.options(),
                 call -> each(call, paths(call), path -> call.pins().unpin(path), TrackerStatus.UNPINNED));
     }
@@ -119,17 +121,18 @@ final class PinCommands {
     private static Command<CommandRun> update() {
         List<Option> options = new ArrayList<>();
         options.add(Option.text("", "name of the new pin", "name", "n"));
-        options.add(Option.text("", "end of the pin as a duration from now", "expire-in"));
+        options.add(Option.text("", "remove the new pin after this duration", "expire-in"));
         options.addAll(AwaitedStatus.options());
         return new Command<>(
                 "pin update",
                 List.of(Argument.one("existing-CID", Source.CID), Argument.one("new-CID|Path", Source.NONE)),
                 "Pin content with the options of an existing pin",
                 """
-                The new pin gets all options of the existing one and goes to the same peers, whose IPFS nodes fetch only what \
-                differs. The existing pin stays; pin rm removes it.
+                The new pin gets the options and allocations of the existing pin, so the IPFS nodes fetch only the \
+                blocks that differ. The existing pin stays until pin rm removes it.
                 """,
-                List.of(Example.of("{} bafyOLD bafyNEW", "a new pin with the options and peers of an old one")),
+                List.of(Example.of(
+                        "{} bafyOLD bafyNEW", "pins new content with the options and allocations of an existing pin")),
                 options,
                 PinCommands::update);
     }
@@ -145,28 +148,29 @@ final class PinCommands {
 
     private static Command<CommandRun> list() {
         List<Option> options = new ArrayList<>();
-        options.add(Option.text("all", "comma list of: all, pin, meta-pin, clusterdag-pin, shard-pin", "filter")
+        options.add(Option.text("all", "comma-separated types: all, pin, meta-pin, clusterdag-pin, shard-pin", "filter")
                 .such(TYPES));
         options.add(named());
-        options.addAll(Listing.options("added", "cid", "expires", "name", "type"));
+        options.addAll(ListFormat.options("added", "cid", "expires", "name", "type"));
         return new Command<>(
                 "pin ls",
                 List.of(Argument.perhaps("CID", Source.CID)),
                 "List the pin set, or one pin",
                 """
-                What the cluster shall keep, and on which peers; status tells what they do about it. Filter and name count only \
-                without a CID: pin (normal pins), meta-pin (sharded ones), clusterdag-pin and shard-pin (their parts).
+                Lists what the cluster should keep, and on which peers; status shows what the peers have actually \
+                pinned. --filter and --name apply only without a CID. The types are pin (ordinary pins), meta-pin \
+                (sharded pins), and clusterdag-pin and shard-pin (the parts of sharded pins).
                 """,
                 List.of(
-                        Example.of("{} --filter pin --sort added --reverse", "the pin set, or one pin"),
-                        Example.of("{} --name photos", "the pins of that name")),
+                        Example.of("{} --filter pin --sort added --reverse", "lists the ordinary pins, newest first"),
+                        Example.of("{} --name photos", "lists the pins with that name")),
                 options,
                 PinCommands::list);
     }
 
     /** The option of lists that can be had for one name. */
     static Option named() {
-        return Option.text("", "pins with this name only", "name", "n");
+        return Option.text("", "list only the pins with this name", "name", "n");
     }
 
     private static void list(CommandRun call) {
@@ -204,8 +208,8 @@ final class PinCommands {
         return all ? Set.of() : types;
     }
 
-    private static Listing<Pin> listing(CommandRun call) {
-        return new Listing<>(
+    private static ListFormat<Pin> listing(CommandRun call) {
+        return new ListFormat<>(
                 call.text()::pin,
                 call.json()::pin,
                 call.json()::oldPin,
@@ -227,19 +231,10 @@ final class PinCommands {
 
     /** A path with its name space; a bare CID gets {@code /ipfs/}. */
     private static String path(CommandRun call, String argument) {
-        boolean named = argument.startsWith("/ipfs/") || argument.startsWith("/ipns/") || argument.startsWith("/ipld/");
-        String path = named ? argument : "/ipfs/" + argument;
-        String[] segments = path.split("/", -1);
-        if (segments[2].isEmpty()) {
-            throw call.wrong("parsing path", "neither a CID nor a path: \"" + argument + "\"");
+        try {
+            return IpfsPath.parse(argument).toString();
+        } catch (InvalidPathException e) {
+            throw call.wrong("parsing path", e.cidError().orElse("neither a CID nor a path: \"" + argument + "\""));
         }
-        if (!path.startsWith("/ipns/")) {
-            try {
-                Cid.parse(segments[2]);
-            } catch (IllegalArgumentException e) {
-                throw call.wrong("parsing path", e.getMessage());
-            }
-        }
-        return path;
     }
 }

@@ -43,51 +43,55 @@ final class StateCommands {
                 new Command<>(
                         "state export",
                         List.of(),
-                        "Save the pin set, while the cluster runs",
+                        "Export the pin set while the cluster runs",
                         """
-                        Writes all pins as they are at this moment, one a line, as ipfs-cluster-service state export does on a \
-                        stopped peer. The encoding makes no difference. A file is there when all of it is.
+                        Writes a snapshot of the pin set, one pin per line, in the format that ipfs-cluster-service \
+                        state export writes on a stopped peer. The encoding has no effect. With --file, the file \
+                        appears only when it is complete.
                         """,
-                        List.of(Example.of("{} --file /tmp/pins.jsonl", "saves the pin set, one pin a line")),
+                        List.of(Example.of("{} --file /tmp/pins.jsonl", "exports the pin set, one pin per line")),
                         List.of(Option.text("", "write to this file", "file", "f")),
                         StateCommands::save),
                 new Command<>(
                         "state import",
                         List.of(Argument.perhaps("file", Source.FILE)),
-                        "Bring saved pins back, while the cluster runs",
+                        "Import pins while the cluster runs",
                         """
-                        Adds the pins of a file, or of standard input, to the pin set, and changes those that are there and \
-                        different; with --replace, pins that are not in the file are removed. Each is written as it was, on other \
-                        peers when too few of its own are members.
-
-                        The file is read whole first: when a line is no pin it is named, and nothing changes. For Pinion peers only.
+                        Adds the pins from a file or from standard input to the pin set, and updates existing pins \
+                        that differ. With --replace, pins that are not in the file are removed. Each pin keeps its \
+                        allocations, unless too few of those peers are members.
+                        The whole file is validated first: if a line is not a pin, that line is reported and nothing \
+                        changes. Pinion peers only.
                         """,
                         List.of(
                                 Example.of(
                                         "{} --dry-run --replace /tmp/pins.jsonl", "counts what an import would change"),
-                                Example.of("{} /tmp/pins.jsonl", "brings saved pins back")),
+                                Example.of("{} /tmp/pins.jsonl", "restores exported pins")),
                         List.of(
                                 Option.flag("also remove pins that are not in the file", "replace"),
                                 Option.flag("count what would change, and change nothing", "dry-run"),
-                                Option.flag("leave out lines that are no pins", "partial")),
+                                Option.flag("skip lines that are not pins", "partial")),
                         StateCommands::bringBack),
                 new Command<>(
                         "state compact",
                         List.of(),
-                        "Make the stored history small, while the cluster runs",
+                        "Compact the stored history while the cluster runs",
                         """
-                        Leaves away what this peer stores of changes that are over, so that it needs room for the pins there are, not \
-                        for all there ever were. Pins do not change, and it may be broken off at any time. Run it on each peer.
-
-                        Peers of IPFS Cluster, and Pinion before this command came, read the whole history when they join. While \
-                        one is a member or trusted, or a trusted peer is away, nothing is done without --force.
+                        Prunes old deltas and tombstones on this peer, so that its disk usage depends on the current \
+                        pins instead of on all past changes. The pin set does not change, and compaction can be \
+                        interrupted at any time. Run it on each peer.
+                        IPFS Cluster peers and older Pinion releases read the whole history when they join. While one \
+                        of them is a member or trusted, or a trusted peer is unreachable, nothing is pruned without \
+                        --force.
                         """,
                         List.of(
-                                Example.of("{} --dry-run", "tells what would go, and who may need it"),
-                                Example.of("{}", "makes the history of this peer small")),
+                                Example.of(
+                                        "{} --dry-run",
+                                        "shows what compaction would prune, and which peers may need it"),
+                                Example.of("{}", "compacts this peer's history")),
                         List.of(
-                                Option.flag("tell what would go, and change nothing", "dry-run"),
-                                Option.flag("do it though other peers may need the history", "force")),
+                                Option.flag("report what would be pruned, and change nothing", "dry-run"),
+                                Option.flag("compact even if other peers may need the history", "force")),
                         StateCommands::compact));
     }
 
@@ -98,8 +102,8 @@ final class StateCommands {
             call.print(call.json().compacted(report));
             return;
         }
-        call.print((dryRun ? "would leave away: " : "left away: ") + report.changes() + " groups of changes, "
-                + report.marks() + " marks of removed pins, about " + (report.bytes() + MIB / 2) / MIB + " MiB\n");
+        call.print((dryRun ? "would prune: " : "pruned: ") + report.changes() + " deltas, " + report.marks()
+                + " tombstones, about " + (report.bytes() + MIB / 2) / MIB + " MiB\n");
         report.needs().forEach(need -> call.print(need.peer() + " " + need.reason() + "\n"));
     }
 
@@ -156,7 +160,7 @@ final class StateCommands {
             }
         }
         if (result == null || !result.done()) {
-            throw call.failed("importing state", "the answer ended early; the same import again goes on from there");
+            throw call.failed("importing state", "the response ended early; run the same import again to continue");
         }
         show(call, result, wishes.dryRun());
     }

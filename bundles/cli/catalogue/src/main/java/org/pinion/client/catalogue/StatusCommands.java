@@ -32,7 +32,7 @@ import org.pinion.spi.state.PinQuery;
 
 /** Status and recovery. */
 final class StatusCommands {
-    private static final Option LOCAL = Option.flag("ask the contacted peer only", "local");
+    private static final Option LOCAL = Option.flag("use the contacted peer only", "local");
 
     private StatusCommands() {}
 
@@ -42,12 +42,12 @@ final class StatusCommands {
                 new Command<>(
                         "recover",
                         List.of(Argument.perhaps("CID", Source.CID)),
-                        "Queue pins again that failed",
+                        "Retry failed pins and unpins",
                         """
-                        Pins and unpins that failed are queued again, and the status after that is printed: of the CID, or of \
-                        everything that was queued.
+                        Queues failed pin and unpin operations again, and prints the resulting status of the CID, or \
+                        of everything that was queued.
                         """,
-                        List.of(Example.of("{}", "queues again what failed")),
+                        List.of(Example.of("{}", "retries everything that failed")),
                         List.of(LOCAL),
                         StatusCommands::recover),
                 new Command<>(
@@ -55,10 +55,10 @@ final class StatusCommands {
                         List.of(Argument.perhaps("CID", Source.CID)),
                         "Compare statuses with the IPFS nodes",
                         """
-                        A command of version 0.11: peers look at once what their IPFS nodes really pin. Prints the status of the \
-                        CID, or of everything that changed or is in error.
+                        Makes the peers check immediately what their IPFS nodes have pinned. Prints the status of the \
+                        CID, or of everything that changed or is in error. This command comes from IPFS Cluster 0.11.
                         """,
-                        List.of(Example.of("{} bafy…", "compares with the IPFS nodes at once (of version 0.11)")),
+                        List.of(Example.of("{} bafy…", "compares a CID's status with the IPFS nodes immediately")),
                         List.of(LOCAL),
                         StatusCommands::sync));
     }
@@ -72,29 +72,30 @@ final class StatusCommands {
         }
         List<Option> options = new ArrayList<>();
         options.add(LOCAL);
-        options.add(Option.text("", "comma list of: " + String.join(", ", words), "filter")
+        options.add(Option.text("", "comma-separated statuses: " + String.join(", ", words), "filter")
                 .such(List.copyOf(words)));
         options.add(PinCommands.named());
-        options.addAll(Listing.options("cid", "created", "name"));
-        options.add(Option.flag("ask again and again, until interrupted", "watch"));
-        options.add(Option.duration("2s", "time between two questions of watch", "interval"));
+        options.addAll(ListFormat.options("cid", "created", "name"));
+        options.add(Option.flag("refresh the status until interrupted", "watch"));
+        options.add(Option.duration("2s", "time between refreshes with --watch", "interval"));
         return new Command<>(
                 "status",
                 List.of(Argument.any("CID", Source.CID)),
                 "Show the status of pins on the peers",
                 """
-                What the peers do, or did, about the items of the pin set, with the errors. The filter shows only peers whose \
-                status is one of those named; filter and name do not count for CIDs that are given.
+                Shows the status of each item of the pin set on each peer, with any errors. --filter shows only the \
+                peers that have one of the given statuses. --filter and --name do not apply when CIDs are given.
                 """,
                 List.of(
-                        Example.of("{} --filter error,unexpectedly_unpinned", "what the peers do about it"),
-                        Example.of("{} --watch --filter queued,pinning", "the same again and again, as it changes")),
+                        Example.of(
+                                "{} --filter error,unexpectedly_unpinned", "lists the pins that failed or were lost"),
+                        Example.of("{} --watch --filter queued,pinning", "follows the pins in progress")),
                 options,
                 StatusCommands::status);
     }
 
-    static Listing<GlobalPinInfo> listing(CommandRun call) {
-        return new Listing<>(
+    static ListFormat<GlobalPinInfo> listing(CommandRun call) {
+        return new ListFormat<>(
                 call.text()::status,
                 call.json()::status,
                 call.json()::oldStatus,

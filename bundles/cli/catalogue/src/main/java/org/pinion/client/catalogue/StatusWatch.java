@@ -38,11 +38,11 @@ final class StatusWatch {
     private static final int MAX_REMEMBERED = 200_000;
 
     private final CommandRun call;
-    private final Listing<GlobalPinInfo> listing;
+    private final ListFormat<GlobalPinInfo> listing;
     private final Duration interval;
     private final Map<String, Integer> shown = new LinkedHashMap<>();
 
-    StatusWatch(CommandRun call, Listing<GlobalPinInfo> listing, Duration interval) {
+    StatusWatch(CommandRun call, ListFormat<GlobalPinInfo> listing, Duration interval) {
         this.call = call;
         this.listing = listing;
         this.interval = interval;

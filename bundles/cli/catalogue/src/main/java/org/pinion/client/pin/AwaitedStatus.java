@@ -32,10 +32,10 @@ public record AwaitedStatus(TrackerStatus target, int limit) {
     /** The options of commands that wait. */
     public static List<Option> options() {
         return List.of(
-                Option.flag("print the pin, not its status", "no-status", "ns"),
-                Option.flag("wait until the content is pinned, or unpinned", "wait", "w"),
+                Option.flag("print the pin instead of its status", "no-status", "ns"),
+                Option.flag("wait until the content is pinned or unpinned", "wait", "w"),
                 Option.number("0", "wait for this many peers only", "wait-limit", "wl"),
-                Option.duration("0s", "give up waiting after this duration, for example 30s", "wait-timeout", "wt"));
+                Option.duration("0s", "stop waiting after this duration, for example 30s", "wait-timeout", "wt"));
     }
 
     /** Why it will not be reached by itself: the first peer that failed; empty while there is none. */

@@ -40,8 +40,16 @@ public final class PinFlags {
     /** How many copies there shall be. */
     public static List<Option> replication() {
         return List.of(
-                Option.number("0", "fewest copies, -1 = everywhere, 0 = the peer's default", "replication-min", "rmin"),
-                Option.number("0", "most copies, -1 = everywhere, 0 = the peer's default", "replication-max", "rmax"));
+                Option.number(
+                        "0",
+                        "minimum replication factor; -1 means every peer, 0 the peer's default",
+                        "replication-min",
+                        "rmin"),
+                Option.number(
+                        "0",
+                        "maximum replication factor; -1 means every peer, 0 the peer's default",
+                        "replication-max",
+                        "rmax"));
     }
 
     /**
@@ -52,8 +60,8 @@ public final class PinFlags {
     public static List<Option> description(String peers) {
         return List.of(
                 Option.text("", "name of the pin", "name", "n"),
-                Option.text("", "end of the pin as a duration from now, for example 72h", "expire-in"),
-                Option.texts("key=value, can be given several times", "metadata"),
+                Option.text("", "remove the pin after this duration, for example 72h", "expire-in"),
+                Option.texts("metadata as key=value; can be repeated", "metadata"),
                 Option.text("", peers, "allocations", "allocs"));
     }
 

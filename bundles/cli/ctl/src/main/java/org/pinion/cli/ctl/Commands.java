@@ -16,10 +16,12 @@ package org.pinion.cli.ctl;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.Catalogue;
+import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Example;
-import org.pinion.client.catalogue.CommandRun;
+import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.client.command.Option;
 
 /** The catalogue, and the commands that only this program has. */
@@ -47,7 +49,7 @@ final class Commands {
     }
 
     /** The members of a group, or the command of that name. */
-    static List<Command<CommandRun>> beginningWith(String name) {
+    static List<? extends Command<? super ClientRun>> beginningWith(String name) {
         return switch (name) {
             case Completion.NAME -> List.of(Completion.command());
             case LIST -> List.of(list());
@@ -55,19 +57,33 @@ final class Commands {
         };
     }
 
-    private static Command<CommandRun> list() {
+    private static Command<ClientRun> list() {
         return new Command<>(
                 LIST,
                 List.of(),
                 "List all commands",
                 "",
-                List.of(Example.of("{}", "all commands, one a line")),
-                List.of(),
-                call -> call.output().raw(Help.commands()));
+                List.of(
+                        Example.of("{}", "lists the built-in commands, one per line"),
+                        Example.of("{} --contributed", "lists the commands that bundles on the peer contribute")),
+                List.of(Option.flag("list the commands that bundles on the peer contribute instead", "contributed")),
+                call -> call.output()
+                        .raw(
+                                call.flag("contributed")
+                                        ? Help.contributed(contributed(call.client()))
+                                        : Help.commands()));
     }
 
-    static List<Command<CommandRun>> all() {
-        List<Command<CommandRun>> all = new ArrayList<>();
+    /** Requests the commands that bundles on the peer contribute, without those whose words this program takes. */
+    static List<Command<ClientRun>> contributed(ClusterClient client) {
+        return ContributedCommand.fetch(client).stream()
+                .map(ContributedCommand::toCommand)
+                .filter(command -> !List.of(LIST, Completion.NAME, "help", "h").contains(command.group()))
+                .toList();
+    }
+
+    static List<Command<?>> all() {
+        List<Command<?>> all = new ArrayList<>();
         topLevel().forEach(name -> all.addAll(beginningWith(name)));
         all.add(list());
         return all;
@@ -80,8 +96,8 @@ final class Commands {
         return options;
     }
 
-    static @Nullable Command<CommandRun> find(String path) {
-        for (Command<CommandRun> command : beginningWith(path.split(" ", 2)[0])) {
+    static @Nullable Command<? super ClientRun> find(String path) {
+        for (Command<? super ClientRun> command : beginningWith(path.split(" ", 2)[0])) {
             if (command.path().equals(path)) {
                 return command;
             }

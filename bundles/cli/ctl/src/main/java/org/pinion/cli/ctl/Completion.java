@@ -38,10 +38,10 @@ final class Completion {
                 NAME,
                 List.of(Argument.one("bash|zsh", Source.NONE)),
                 "Print a completion script for a shell",
-                "For zsh it needs compinit to have run.",
+                "In zsh, run compinit first. The script completes the built-in commands.",
                 List.of(
-                        Example.outside("source <({} bash)", "completion for bash"),
-                        Example.outside("source <({} zsh)", "the same for zsh")),
+                        Example.outside("source <({} bash)", "enables completion in bash"),
+                        Example.outside("source <({} zsh)", "enables completion in zsh")),
                 List.of(),
                 call -> call.output().raw(script(call.argument(0))));
     }

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClientSettings;
@@ -28,6 +29,7 @@ import org.pinion.client.JsonRenderer;
 import org.pinion.client.Offsets;
 import org.pinion.client.TerminalText;
 import org.pinion.client.TextRenderer;
+import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.Encoding;
@@ -43,15 +45,22 @@ public final class Ctl {
     /** The options that stand before a command. */
     public static final List<Option> GLOBAL = List.of(
             Option.text(
-                    "/ip4/127.0.0.1/tcp/9094", "API multiaddress, or several with commas, tried in order", "host", "l"),
+                    "/ip4/127.0.0.1/tcp/9094",
+                    "API multiaddress, or a comma-separated list that is tried in order",
+                    "host",
+                    "l"),
             Option.text("", "cluster secret (64 hex digits), for libp2p hosts in a private network", "secret"),
             Option.flag("use TLS", "https", "s"),
-            Option.flag("do not check the server's certificate", "no-check-certificate"),
+            Option.flag("do not verify the server's TLS certificate", "no-check-certificate"),
             Encoding.option(),
-            Option.number("0", "seconds for each request and its answer, 0 = no limit", "timeout", "t"),
-            Option.flag("show where errors come from, on stderr", "debug", "d"),
-            Option.text("", "user[:password]; uses TLS unless force-http [$CLUSTER_CREDENTIALS]", "basic-auth"),
-            Option.flag("plain HTTP even with basic-auth", "force-http", "f"),
+            Option.number(
+                    "0", "timeout of each request and its response, in seconds; 0 means no limit", "timeout", "t"),
+            Option.flag("print stack traces of errors to standard error", "debug", "d"),
+            Option.text(
+                    "",
+                    "credentials as user[:password]; implies TLS unless --force-http [$CLUSTER_CREDENTIALS]",
+                    "basic-auth"),
+            Option.flag("use plain HTTP even with --basic-auth", "force-http", "f"),
             Option.flag("show help", "help", "h"),
             Option.flag("show version", "version", "v"));
 
@@ -80,7 +89,7 @@ public final class Ctl {
     }
 
     /** Every command, in the order of the help. */
-    public static List<Command<CommandRun>> commands() {
+    public static List<Command<?>> commands() {
         return Commands.all();
     }
 
@@ -95,7 +104,7 @@ public final class Ctl {
             }
             return e.exitCode();
         } catch (OutOfMemoryError e) {
-            err.println("error : the answer is too large for this program's memory; ask for less, without sorting");
+            err.println("error : the response is too large for this program's memory; use a filter, or omit --sort");
             return FAILED;
         } finally {
             out.flush();
@@ -126,56 +135,70 @@ public final class Ctl {
             return OK;
         }
         debug = global.flag("debug");
-        Encoding encoding = Encoding.of(global.value("encoding"));
-        return command(settings, encoding == null ? Encoding.TEXT : encoding, rest);
+        return command(global, settings, rest);
     }
 
-    private int command(ClientSettings settings, Encoding encoding, List<String> rest) {
-        String first = rest.get(0);
-        if (first.equals("help") || first.equals("h")) {
-            return help(rest.subList(1, rest.size()));
-        }
-        String path = first;
-        int used = 1;
-        if (Commands.isGroup(first)) {
-            if (rest.size() == 1 || isHelp(rest, 1)) {
-                out.print(Help.group(first));
-                return OK;
-            }
-            if (rest.get(1).equals("help") || rest.get(1).equals("h")) {
-                List<String> topic = new ArrayList<>(rest.subList(2, rest.size()));
-                topic.add(0, first);
-                return help(topic);
-            }
-            path = first + " " + rest.get(1);
-            used = 2;
-        }
-        Command<CommandRun> command = Commands.find(path);
-        if (command == null) {
-            throw noTopic(rest.get(used - 1));
-        }
-        return run(command, settings, encoding, rest.subList(used, rest.size()));
-    }
-
-    private static CtlException noTopic(String word) {
-        return new CtlException(CtlException.NO_SUCH_TOPIC, "No help topic for '" + word + "'");
-    }
-
-    private int help(List<String> topic) {
-        if (topic.isEmpty() || isHelp(topic, 0)) {
+    private int command(Options global, ClientSettings settings, List<String> typed) {
+        List<String> words = new ArrayList<>(typed);
+        boolean help = takeHelpWord(words, 0);
+        if (help && (words.isEmpty() || isHelp(words, 0))) {
             out.print(Help.program(GLOBAL));
             return OK;
         }
-        String first = topic.get(0);
-        Command<CommandRun> command =
-                Commands.find(Commands.isGroup(first) && topic.size() > 1 ? first + " " + topic.get(1) : first);
-        if (command != null) {
-            out.print(Help.command(command));
-        } else if (Commands.isGroup(first)) {
-            out.print(Help.group(first));
-        } else {
-            throw noTopic(first);
+        String first = words.get(0);
+        boolean group = Commands.isGroup(first);
+        if (group) {
+            help |= takeHelpWord(words, 1);
+            if (words.size() == 1 || isHelp(words, 1)) {
+                out.print(Help.group(first));
+                return OK;
+            }
         }
+        Command<? super ClientRun> command = Commands.find(group ? first + " " + words.get(1) : first);
+        if (command == null) {
+            return contributed(global, settings, words, help);
+        }
+        return help ? help(command) : run(command, global, settings, words, false);
+    }
+
+    /** Asks the peer about words that no built-in command has. */
+    private int contributed(Options global, ClientSettings settings, List<String> words, boolean helpBefore) {
+        PeerCommandLookup peer = new PeerCommandLookup(settings);
+        String first = words.get(0);
+        List<Command<ClientRun>> members = peer.members(first);
+        boolean group = Commands.isGroup(first)
+                || members.stream().anyMatch(member -> !member.path().equals(first));
+        boolean help = (group && takeHelpWord(words, 1)) || helpBefore;
+        Command<ClientRun> command = peer.find(words);
+        if (command != null) {
+            // the lookup has closed the transports of the first settings
+            return help ? help(command) : run(command, global, Connecting.settings(global, environment), words, true);
+        }
+        if (!group) {
+            throw peer.unknown(first);
+        }
+        if (!help && words.size() > 1 && !isHelp(words, 1)) {
+            throw peer.unknown(words.get(1));
+        }
+        out.print(
+                Commands.isGroup(first)
+                        ? Help.group(first)
+                        : Help.group(first, "Commands contributed by the peer", members));
+        return OK;
+    }
+
+    /** Removes the command {@code help} or {@code h} at that place, and returns whether it was there. */
+    private static boolean takeHelpWord(List<String> words, int index) {
+        boolean found = index < words.size()
+                && (words.get(index).equals("help") || words.get(index).equals("h"));
+        if (found) {
+            words.remove(index);
+        }
+        return found;
+    }
+
+    private int help(Command<?> command) {
+        out.print(Help.command(command));
         return OK;
     }
 
@@ -183,14 +206,24 @@ public final class Ctl {
         return index < words.size() && List.of("--help", "-h", "-help", "--h").contains(words.get(index));
     }
 
-    private int run(Command<CommandRun> command, ClientSettings settings, Encoding encoding, List<String> words) {
+    /** @param strict whether an unknown option after an argument is an error; the reference takes it for an argument */
+    private int run(
+            Command<? super ClientRun> command,
+            Options global,
+            ClientSettings settings,
+            List<String> line,
+            boolean strict) {
+        Encoding encoding = Objects.requireNonNullElse(Encoding.of(global.value("encoding")), Encoding.TEXT);
+        List<String> words = line.subList(command.path().equals(command.group()) ? 1 : 2, line.size());
         Offsets offsets = null;
         try (ClusterClient client = new ClusterClient(settings)) {
             offsets = client.offsets();
-            Options parsed = Options.among(Commands.options(command), words, UsageException.ERRORS);
+            List<Option> options = Commands.options(command);
+            Options parsed = strict
+                    ? Options.strictly(options, words, UsageException.ERRORS)
+                    : Options.among(options, words, UsageException.ERRORS);
             if (parsed.flag("help")) {
-                out.print(Help.command(command));
-                return OK;
+                return help(command);
             }
             String surplus = command.surplus(parsed.arguments());
             // where a command takes no arguments, the reference's users may give any

@@ -26,15 +26,14 @@ final class Help {
     private static final HelpPage PAGE = new HelpPage(FORM, path -> Ctl.NAME + " " + path, true);
 
     private static final String ABOUT = """
-            Asks one peer of the cluster through its REST API and prints the answer. The peer is expected at \
-            /ip4/127.0.0.1/tcp/9094; --host names another one, or several with commas between them: the first that can be \
-            reached gets the request. A DNS name stands for all its addresses.
-
-            An address that ends in /p2p/<peer id>, or a /dnsaddr, is reached over libp2p, which encrypts and checks the \
-            other side's identity. When the API is on the cluster's own host, --secret has to give the cluster's secret.
-
-            Exit codes: 0 done, 1 wrong arguments or no usable answer, 2 the API answered with an error, 3 no such \
-            command, 62 waited too long.
+            Sends a request to the REST API of one cluster peer and prints the response. The default address is \
+            /ip4/127.0.0.1/tcp/9094. --host names another address, or several separated by commas, which are tried in \
+            order. All addresses of a DNS name are tried.
+            An address that ends in /p2p/<peer id>, or a /dnsaddr, is reached over libp2p, which encrypts the connection \
+            and authenticates the peer. If the API is served by the cluster's own host, --secret must give the cluster secret.
+            Bundles on the peer can contribute more commands; "commands --contributed" lists them.
+            Exit codes: 0 success, 1 invalid arguments or no usable response, 2 the API returned an error, 3 unknown \
+            command, 62 the wait timed out.
             """;
 
     private Help() {}
@@ -57,10 +56,13 @@ final class Help {
     }
 
     static String group(String name) {
-        StringBuilder out =
-                new StringBuilder(PAGE.head(name, Commands.summary(name), " command [options] [arguments]"));
+        return group(name, Commands.summary(name), Commands.beginningWith(name));
+    }
+
+    static String group(String name, String summary, List<? extends Command<?>> members) {
+        StringBuilder out = new StringBuilder(PAGE.head(name, summary, " command [options] [arguments]"));
         out.append("\nCOMMANDS:\n");
-        for (Command<?> command : Commands.beginningWith(name)) {
+        for (Command<?> command : members) {
             FORM.row(out, command.name(), command.summary());
         }
         return out.toString();
@@ -68,6 +70,13 @@ final class Help {
 
     static String command(Command<?> command) {
         return PAGE.of(command, Commands.options(command));
+    }
+
+    /** One contributed command per line, with its summary. */
+    static String contributed(List<? extends Command<?>> commands) {
+        StringBuilder out = new StringBuilder();
+        commands.forEach(command -> out.append(Ctl.NAME + " " + command.path() + " - " + command.summary() + "\n"));
+        return out.toString();
     }
 
     /** One full command per line, groups included. */

@@ -16,8 +16,7 @@ package org.pinion.cli.ctl;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ClusterClient;
-import org.pinion.client.Offsets;
-import org.pinion.client.catalogue.CommandRun;
+import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;
 import org.pinion.client.command.Options;
@@ -25,8 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** One run of a command over HTTP, which fails in the reference's words. For one thread. */
-final class HttpCall extends CommandRun {
-    private final ClusterClient client;
+final class HttpCall extends ClientRun {
     private final Surroundings around;
 
     HttpCall(
@@ -36,29 +34,14 @@ final class HttpCall extends CommandRun {
             Encoding encoding,
             Output output,
             Surroundings around) {
-        super(words, clock, cluster(client), encoding, output);
-        this.client = client;
+        super(words, clock, client, HttpCall::send, encoding, output);
         this.around = around;
-    }
-
-    private static Cluster cluster(ClusterClient client) {
-        return new Cluster(
-                client,
-                client,
-                client,
-                client,
-                (source, params, output) -> client.add(source, params, HttpCall::send, output));
     }
 
     private static void send(Runnable sender) {
         Thread thread = new Thread(sender, "ctl-add");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    @Override
-    protected Offsets offsets() {
-        return client.offsets();
     }
 
     @Override

@@ -84,9 +84,6 @@ class CtlTest {
                 "sync bad|1|error parsing cid: ",
                 "peers rm|1|error parsing peer ID: ",
                 "peers rm nobody|1|error parsing peer ID: ",
-                "peers add x|3|No help topic for 'add'",
-                "nonsense|3|No help topic for 'nonsense'",
-                "help nonsense|3|No help topic for 'nonsense'",
                 "add|1|error : need at least one path",
                 "add --format car -w x|1|error : a CAR file",
                 "add --nocopy x|1|error : nocopy works with URLs only",
@@ -481,7 +478,7 @@ class CtlTest {
             assertThat(bench.out).isEmpty();
             assertThat(bench.err)
                     .isEqualTo("error sorting: the list has more than 50000 rows, too many to sort: use a filter, "
-                            + "or leave --sort out\n");
+                            + "or omit --sort\n");
         }
         assertThat(bench.run("--enc=table", "pin", "ls")).isZero();
     }

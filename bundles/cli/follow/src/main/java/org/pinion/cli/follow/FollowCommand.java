@@ -32,24 +32,24 @@ import picocli.CommandLine.Parameters;
 /** The program: lists the clusters that this user follows, or hands over to the commands on one of them. */
 @Command(
         name = FollowCommand.NAME,
-        header = "Follower peers for clusters of others",
+        header = "Run follower peers for clusters that others operate",
         customSynopsis = "[global options] <clusterName> [command] [command options] [arguments...]",
         description = {
-            "Follows clusters that others run: what they pin, the IPFS node of this machine pins, too.",
-            "Each cluster has a name of your choice and a folder of its own.",
+            "Follows clusters that others operate: the IPFS node on this machine pins what they pin.",
+            "Each cluster gets a name of your choice and its own folder.",
             "",
-            "The first time, say where the cluster publishes its configuration:",
+            "First, give the URL at which the cluster publishes its configuration:",
             "",
             "   $ ipfs-cluster-follow <clusterName> init <url>",
             "",
-            "then start the peer, and look at it:",
+            "Then start the peer, inspect it, or leave the cluster:",
             "",
             "   $ ipfs-cluster-follow <clusterName> run",
             "   $ ipfs-cluster-follow <clusterName> info",
             "   $ ipfs-cluster-follow <clusterName> list",
             "   $ ipfs-cluster-follow <clusterName> leave",
             "",
-            "Without a name, the clusters are listed that are set up."
+            "Without a name, the program lists the configured clusters."
         },
         subcommands = HelpCommand.class)
 final class FollowCommand implements Callable<Integer> {
@@ -57,7 +57,7 @@ final class FollowCommand implements Callable<Integer> {
 
     @Option(
             names = {"--config", "-c"},
-            description = "folder with a folder for each cluster [$IPFS_CLUSTER_PATH]")
+            description = "base folder, which has a subfolder for each cluster [$IPFS_CLUSTER_PATH]")
     private @Nullable String config;
 
     @Option(

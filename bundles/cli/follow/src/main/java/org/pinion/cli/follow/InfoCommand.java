@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** Tells how the peer and its surroundings are. */
-@Command(name = "info", header = "Shows where the configuration comes from, and whether peer and IPFS node are online")
+@Command(name = "info", header = "Shows the configuration source, and whether the peer and its IPFS node are online")
 final class InfoCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")

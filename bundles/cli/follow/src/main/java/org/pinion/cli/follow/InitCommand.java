@@ -33,10 +33,10 @@ import picocli.CommandLine.ParentCommand;
 /** Makes the folder of a cluster. */
 @Command(
         name = "init",
-        header = "Sets up a follower peer with the configuration at a web address",
+        header = "Initializes a follower peer with the configuration at a URL",
         description = {
-            "The configuration is fetched from there at every start. A name without http:// is one with a DNSLink,",
-            "which the gateway of this machine's IPFS node resolves."
+            "The configuration is fetched at every start. An address without http:// or https:// is a DNSLink name,",
+            "which is resolved by the gateway of this machine's IPFS node."
         })
 final class InitCommand implements Callable<Integer> {
     @ParentCommand
@@ -48,13 +48,14 @@ final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--ipfs",
-            description = "kubo: an IPFS node over its API, as the cluster's configuration says; embedded: an IPFS"
-                    + " node in the peer itself")
+            description = "kubo: use the IPFS daemon that the cluster's configuration names; embedded: run an IPFS"
+                    + " node inside the peer")
     private String ipfs = "kubo";
 
     @Option(
             names = "--share",
-            description = "what to take of the cluster's pins: a number of them, or a size like 100GB; without it, all")
+            description =
+                    "share of the cluster's pins to keep: a number of pins, or a size such as 100GB; all if omitted")
     private String share = "";
 
     @Parameters(paramLabel = "<url>", arity = "0..*")

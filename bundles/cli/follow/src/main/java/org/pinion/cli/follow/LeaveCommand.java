@@ -30,8 +30,8 @@ import picocli.CommandLine.ParentCommand;
 /** Ends following: the IPFS node lets go of the cluster's pins, and the peer's folder goes. */
 @Command(
         name = "leave",
-        header = "Stops following the cluster: unpins what it pins, and removes the peer's folder",
-        description = "The peer must not run. Files stay in the IPFS node until its next garbage collection.")
+        header = "Stops following the cluster: unpins its content and removes the peer's folder",
+        description = "Stop the peer first. The content stays in the IPFS node until its next garbage collection.")
 final class LeaveCommand implements Callable<Integer> {
     private static final int TOLD_EVERY = 10_000;
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "list",
         header = "Lists the pins of the cluster, with their status on this peer",
-        description = "While the peer does not run, the pins that it knows of are listed as offline.")
+        description = "If the peer is not running, its stored pins are listed as offline.")
 final class ListCommand implements Callable<Integer> {
     private static final String ROW = "%-20s %s %s%n";
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -49,7 +49,9 @@ final class RunCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private ClusterCommand parent;
 
-    @Option(names = "--init", description = "set the peer up with the configuration at this address, if it is new")
+    @Option(
+            names = "--init",
+            description = "initialize the peer with the configuration at this URL, unless it is initialized")
     private @Nullable String init;
 
     @Option(names = "--gateway", hidden = true, description = "gateway that resolves a DNSLink [$IPFS_GATEWAY]")
@@ -58,7 +60,7 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--ipfs", description = "with --init: kubo or embedded, as for init")
     private String ipfs = "kubo";
 
-    @Option(names = "--share", description = "with --init: what to take of the cluster's pins, as for init")
+    @Option(names = "--share", description = "with --init: share of the cluster's pins to keep, as for init")
     private String share = "";
 
     @Override

@@ -18,7 +18,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.ServiceRegistration;
 
 /** Services of the framework: the one of the highest ranking, as it is when it is asked for. */
 final class BundleServices implements Services {
@@ -37,12 +36,6 @@ final class BundleServices implements Services {
             used.add(reference);
         }
         return service;
-    }
-
-    @Override
-    public <T> Registration offer(Class<T> type, T listener) {
-        ServiceRegistration<T> registration = context.registerService(type, listener, null);
-        return registration::unregister;
     }
 
     @Override

@@ -15,15 +15,17 @@ package org.pinion.cli.shell;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.Process;
 import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.CommandException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.client.ApiException;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.TerminalText;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.CommandRun.Surroundings;
@@ -33,8 +35,9 @@ import org.pinion.client.command.HelpText;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 
-/** A command of the catalogue, or one of ours, as the shell knows it. Any thread; each run is its own. */
+/** A built-in or contributed command as the shell runs and completes it. Any thread; each run is its own. */
 final class ClusterCommand extends CompletedCommand {
     private static final int MAX_WORDS = 10_000;
     private static final int MAX_COMPLETED_WORDS = 1000;
@@ -43,8 +46,7 @@ final class ClusterCommand extends CompletedCommand {
     private final String name;
     private final Command<? super ShellCall> command;
     private final List<Option> options;
-    private final Supplier<Services> services;
-    private final InstantSource clock;
+    private final CommandContext context;
 
     /**
      * A command.
@@ -52,16 +54,10 @@ final class ClusterCommand extends CompletedCommand {
      * @param name without the scope, for example {@code pin-add}
      * @param common options that the shell gives to it besides its own
      */
-    ClusterCommand(
-            String name,
-            Command<? super ShellCall> command,
-            List<Option> common,
-            Supplier<Services> services,
-            InstantSource clock) {
+    ClusterCommand(String name, Command<? super ShellCall> command, List<Option> common, CommandContext context) {
         this.name = name;
         this.command = command;
-        this.services = services;
-        this.clock = clock;
+        this.context = context;
         List<Option> all = new ArrayList<>(command.options());
         all.addAll(common);
         all.add(HELP);
@@ -113,12 +109,15 @@ final class ClusterCommand extends CompletedCommand {
 
     /** Runs with these words. */
     void run(List<String> words, Screen screen, Surroundings around) {
-        try (Services found = services.get()) {
+        InProcessTransport transport = context.transports().get();
+        try (Services found = context.services().get();
+                ClusterClient client = transport.client()) {
             Options parsed = parsed(words);
             if (parsed.flag(HELP.name())) {
                 screen.print(help());
             } else {
-                command.action().run(new ShellCall(parsed, clock, found, screen, around));
+                command.action()
+                        .run(new ShellCall(parsed, context.clock(), found, client, transport::upload, screen, around));
             }
         } catch (Screen.Enough seen) {
             return;
@@ -128,10 +127,19 @@ final class ClusterCommand extends CompletedCommand {
             if (Thread.currentThread().isInterrupted()) {
                 throw ShellFailure.interrupted();
             }
-            throw ShellFailure.failed(e.getMessage() == null ? e.toString() : e.getMessage());
+            throw ShellFailure.failed(reason(e));
         } finally {
             screen.flush();
         }
+    }
+
+    /** An error can quote other peers and users, so it must not control the terminal. */
+    private static String reason(Exception e) {
+        String text = TerminalText.safe(e.getMessage() == null ? e.toString() : e.getMessage());
+        boolean componentMissing = e instanceof ApiException api
+                && api.code() == ErrorCode.UNAVAILABLE.httpStatus()
+                && text.contains(" is not available");
+        return componentMissing ? text + "; cluster:components shows the reason" : text;
     }
 
     private Options parsed(List<String> words) {
@@ -177,7 +185,7 @@ final class ClusterCommand extends CompletedCommand {
         if (words.length > MAX_COMPLETED_WORDS || !(words[0].equals(full) || words[0].equals(name))) {
             return List.of();
         }
-        try (Services found = services.get()) {
+        try (Services found = context.services().get()) {
             return values(new Candidates(found), List.of(words).subList(1, Math.min(index, words.length)), prefix);
         } catch (ClusterException away) {
             return List.of();

@@ -13,77 +13,78 @@
  */
 package org.pinion.cli.shell;
 
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.karaf.shell.api.console.Command;
+import org.apache.karaf.shell.api.console.Registry;
 import org.apache.karaf.shell.api.console.SessionFactory;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.client.catalogue.Catalogue;
-import org.pinion.client.catalogue.Encoding;
-import org.pinion.client.command.Option;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.client.catalogue.ContributedCommand;
+import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
 
-/** Puts the commands {@code cluster:*} into the shell, and the filters that stand behind them. */
+/** Puts the {@code cluster:*} commands and the text filters into the shell, and follows the commands that bundles contribute. */
 @Component(
         service = {},
         immediate = true)
 public final class ClusterCommands {
-    /** Second names that commands have had since the first shell. */
-    private static final Map<String, String> ALSO = Map.of(
-            "pin-ls", "allocations", "health-graph", "graph", "health-metrics", "metrics", "health-raft", "raft");
+    /** Each of the eight shells can run a pipeline, whose commands need a thread for the handler and one for an upload. */
+    private static final int MAX_THREADS = 64;
 
-    private final SessionFactory sessions;
-    private final List<Command> commands = new ArrayList<>();
+    private final Registry registry;
+    private final Parts parts;
+    private final Workers workers;
+    private final CommandTable table;
+    private final List<? extends Command> filters = TextCommand.all();
 
-    /** Registers everything; the services behind it are looked up by each run. */
+    /** Registers the built-in commands; each run looks up the services that it needs. */
     @Activate
     public ClusterCommands(@Reference SessionFactory sessions, @Reference Executors executors, BundleContext context) {
-        this.sessions = sessions;
-        List<ClusterCommand> single = all(() -> new BundleServices(context), executors.clock());
-        commands.addAll(single);
-        commands.addAll(Group.of(single));
-        commands.addAll(TextCommand.all());
-        commands.forEach(sessions.getRegistry()::register);
+        this.registry = sessions.getRegistry();
+        this.parts = new Parts(context);
+        this.workers = executors.workers("cli.shell.requests", MAX_THREADS, MAX_THREADS);
+        Part<EndpointRegistry> endpoints = parts.of(EndpointRegistry.class);
+        this.table = new CommandTable(
+                registry,
+                new CommandContext(
+                        () -> new BundleServices(context),
+                        () -> new InProcessTransport(endpoints, workers),
+                        executors.clock()));
+        filters.forEach(registry::register);
     }
 
-    /** Every command, by one word: those of the catalogue, and those that work within a peer only. */
-    static List<ClusterCommand> all(Supplier<Services> services, InstantSource clock) {
-        List<Option> common = List.of(Encoding.option());
-        List<ClusterCommand> all = new ArrayList<>();
-        Catalogue.all().forEach(command -> {
-            String name = name(command);
-            all.add(new ClusterCommand(name, command, common, services, clock));
-            String also = ALSO.get(name);
-            if (also != null) {
-                all.add(new ClusterCommand(also, command, common, services, clock));
-            }
-        });
-        own().forEach(command -> all.add(new ClusterCommand(name(command), command, List.of(), services, clock)));
-        return all;
+    /** The registry modifies its service properties after every change of its endpoints. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            updated = "endpointsChanged",
+            unbind = "endpointsGone")
+    synchronized void endpointsChanged(EndpointRegistry endpoints) {
+        table.update(endpoints.endpoints().stream()
+                .flatMap(endpoint -> ContributedCommand.of(endpoint).stream())
+                .toList());
     }
 
-    private static String name(org.pinion.client.catalogue.Command<?> command) {
-        return command.path().replace(' ', '-');
-    }
+    /** Contributed commands stay while the registry is being replaced, so that they report what is missing. */
+    void endpointsGone(EndpointRegistry endpoints) {}
 
-    /** The commands that only the shell has. */
-    static List<org.pinion.client.catalogue.Command<ShellCall>> own() {
-        List<org.pinion.client.catalogue.Command<ShellCall>> own = new ArrayList<>(ConfigCommands.all());
-        own.add(0, MemberCommand.add());
-        own.add(EventsCommand.command());
-        return own;
-    }
-
-    /** Takes the commands out of the shell. */
+    /** Takes the commands out of the shell, and ends their requests. */
     @Deactivate
     public void close() {
-        commands.forEach(sessions.getRegistry()::unregister);
+        table.close();
+        filters.forEach(registry::unregister);
+        parts.close();
+        workers.close();
     }
 }

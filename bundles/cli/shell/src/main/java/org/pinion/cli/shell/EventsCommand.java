@@ -13,122 +13,97 @@
  */
 package org.pinion.cli.shell;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.pinion.client.TableRows;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
-import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Alert;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.monitor.AlertListener;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.events.EventReader;
+import org.pinion.spi.events.LoggedEvent;
 
-/** {@code events}: what happens in this peer, as it happens. */
+/** {@code events}: follows the event log of this peer. */
 final class EventsCommand {
-    /** Known kinds. */
-    static final List<String> KINDS = List.of("pin", "unpin", "status", "alert");
-
+    private static final List<String> KINDS = List.of("pin", "unpin", "status", "alert");
+    private static final Map<String, String> KIND_OF_TYPE =
+            Map.of("pin_added", "pin", "pin_removed", "unpin", "status_changed", "status");
     private static final int MAX_WAITING = 10_000;
-    private static final long LOOK_SECONDS = 60;
+    /** How soon the command notices that the log has stopped. */
+    private static final long CHECK_SECONDS = 1;
 
     private final ShellCall call;
-    private final BlockingQueue<String> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+    private final List<String> kinds;
+    private final BlockingQueue<LoggedEvent> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final AtomicLong lost = new AtomicLong();
+    private volatile @Nullable EventReader reader;
+    private volatile @Nullable ClusterException failure;
 
     private EventsCommand(ShellCall call) {
         this.call = call;
+        String types = call.option("types");
+        this.kinds = types.isEmpty() ? List.of() : List.of(types.split(","));
+        if (!kinds.stream().allMatch(kind -> KINDS.contains(kind) || (isContributed(kind) && Event.isType(kind)))) {
+            throw ShellFailure.usage("--types: \"" + types + "\"; use " + String.join(", ", KINDS)
+                    + ", or a bundle's type such as greeter.greeted");
+        }
     }
 
     static Command<ShellCall> command() {
         return new Command<>(
                 "events",
                 List.of(),
-                "Show what happens in this peer, until ctrl-C",
+                "Follow the events of this peer until Ctrl-C",
                 """
-                A line for each pin and unpin of the shared pin set, each change of a status on this peer, and each alert, as it \
-                happens. A reader that is too slow loses lines, and is told how many.
+                Prints a line for each pin and unpin in the shared pin set, each status change on this peer, each alert, and \
+                each event that a bundle publishes. If the output is read too slowly, events are dropped and counted.
                 """,
-                List.of(Example.of(
-                        "{} --types status,alert", "what happens in this peer, as it happens, until ctrl-C")),
+                List.of(Example.of("{} --types status,alert", "follows status changes and alerts until Ctrl-C")),
                 List.of(
-                        Option.text("", "comma list of: pin, unpin, status, alert; empty = all", "types")
+                        Option.text(
+                                        "",
+                                        "comma-separated types: pin, unpin, status, alert, or a bundle's type; all if omitted",
+                                        "types")
                                 .such(KINDS),
-                        Option.number("0", "end after so many events, 0 = never", "count")),
+                        Option.number("0", "stop after this many events; 0 means never", "count")),
                 call -> new EventsCommand(call).run());
     }
 
     private void run() {
-        List<String> kinds = new ArrayList<>(KINDS);
-        if (!call.option("types").isEmpty()) {
-            kinds = List.of(call.option("types").split(","));
-            if (!KINDS.containsAll(kinds)) {
-                throw ShellFailure.usage(
-                        "--types: \"" + call.option("types") + "\"; there are " + String.join(", ", KINDS));
-            }
-        }
-        List<Services.Registration> offers = new ArrayList<>();
-        try {
-            listen(kinds, offers);
+        try (EventReader opened = call.service(EventLog.class).open("", this::drain)) {
+            reader = opened;
+            drain();
             print(call.number("count"));
-        } finally {
-            offers.forEach(Services.Registration::close);
         }
     }
 
-    private void listen(List<String> kinds, List<Services.Registration> offers) {
-        Services services = call.services();
-        if (kinds.contains("pin") || kinds.contains("unpin")) {
-            boolean pins = kinds.contains("pin");
-            boolean unpins = kinds.contains("unpin");
-            offers.add(services.offer(PinsetListener.class, new PinsetListener() {
-                @Override
-                public void pinned(Pin pin) {
-                    if (pins) {
-                        happened("pin", pin.cid() + name(pin));
-                    }
+    /** Runs on a publisher's thread and never blocks. The queue lets a paused terminal count what it misses. */
+    private void drain() {
+        EventReader source = reader;
+        if (source == null) {
+            return;
+        }
+        try {
+            for (LoggedEvent next = source.poll(); next != null; next = source.poll()) {
+                String kind = kind(next.event());
+                boolean wanted = kinds.isEmpty() ? KINDS.contains(kind) || isContributed(kind) : kinds.contains(kind);
+                if (wanted && !waiting.offer(next)) {
+                    lost.incrementAndGet();
                 }
-
-                @Override
-                public void unpinned(Pin pin) {
-                    if (unpins) {
-                        happened("unpin", pin.cid() + name(pin));
-                    }
-                }
-            }));
-        }
-        if (kinds.contains("status")) {
-            offers.add(services.offer(StatusListener.class, this::status));
-        }
-        if (kinds.contains("alert")) {
-            offers.add(services.offer(
-                    AlertListener.class,
-                    alert -> happened(
-                            "alert",
-                            alert.metric().peer() + " | " + alert.metric().name() + " has expired")));
-        }
-    }
-
-    private void status(Cid cid, TrackerStatus status, String error, int attempts) {
-        String text = cid + " | " + status.text().toUpperCase(Locale.ROOT);
-        happened("status", error.isEmpty() ? text : text + ": " + error + " | Attempts: " + attempts);
-    }
-
-    private static String name(Pin pin) {
-        return pin.options().name().isEmpty() ? "" : " | " + pin.options().name();
-    }
-
-    /** Called on lanes of others: never blocks. */
-    private void happened(String kind, String what) {
-        if (!waiting.offer(TableRows.time(call.now()) + " | " + kind + " | " + what.replaceAll("\\s+", " ") + "\n")) {
-            lost.incrementAndGet();
+            }
+        } catch (ClusterException e) {
+            failure = e;
         }
     }
 
@@ -136,20 +111,66 @@ final class EventsCommand {
         call.output().endless();
         int shown = 0;
         while (wanted == 0 || shown < wanted) {
-            try {
-                String line = waiting.poll(LOOK_SECONDS, TimeUnit.SECONDS);
-                if (line != null) {
-                    call.print(line);
-                    shown++;
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw ShellFailure.interrupted();
+            LoggedEvent next = take();
+            ClusterException ended = failure;
+            if (next != null) {
+                call.print(TableRows.time(next.at()) + " | " + kind(next.event()) + " | "
+                        + text(next.event()).replaceAll("\\s+", " ") + "\n");
+                shown++;
+            } else if (ended != null) {
+                throw ended;
             }
             long missing = lost.getAndSet(0);
             if (missing > 0) {
-                call.print(missing + " events were lost: they came faster than they were shown\n");
+                call.print(missing + " events were dropped because they arrived faster than they were shown\n");
             }
         }
+    }
+
+    private @Nullable LoggedEvent take() {
+        try {
+            return waiting.poll(CHECK_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ShellFailure.interrupted();
+        }
+    }
+
+    private static boolean isContributed(String type) {
+        return type.indexOf('.') >= 0;
+    }
+
+    private static String kind(Event event) {
+        return KIND_OF_TYPE.getOrDefault(event.type(), event.type());
+    }
+
+    private static String text(Event event) {
+        Map<String, Object> fields = event.fields();
+        if (event.type().equals("status_changed")) {
+            String status = fields.get("cid") + " | "
+                    + String.valueOf(fields.get("status")).toUpperCase(Locale.ROOT);
+            Object error = fields.getOrDefault("error", "");
+            return error.equals("") ? status : status + ": " + error + " | Attempts: " + fields.get("attempt_count");
+        }
+        Object main = fields.get(
+                isContributed(event.type()) ? "message" : event.type().equals("alert") ? "alert" : "pin");
+        return main != null
+                ? text(main)
+                : fields.entrySet().stream()
+                        .map(field -> field.getKey() + "=" + text(field.getValue()))
+                        .collect(Collectors.joining(" "));
+    }
+
+    private static String text(Object value) {
+        if (value instanceof Pin pin) {
+            return pin.cid()
+                    + (pin.options().name().isEmpty()
+                            ? ""
+                            : " | " + pin.options().name());
+        }
+        if (value instanceof Alert alert) {
+            return alert.metric().peer() + " | " + alert.metric().name() + " has expired";
+        }
+        return value.toString();
     }
 }

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.CommandException;
@@ -54,7 +55,12 @@ final class Group extends CompletedCommand {
 
     @Override
     public String getDescription() {
-        return Catalogue.group(name) + ": " + String.join(", ", members.keySet());
+        return Objects.requireNonNullElse(Catalogue.group(name), "Contributed commands") + ": "
+                + String.join(", ", members.keySet());
+    }
+
+    boolean hasSameMembers(Group other) {
+        return members.equals(other.members);
     }
 
     @Override
@@ -62,8 +68,8 @@ final class Group extends CompletedCommand {
         String word = arguments.isEmpty() ? "" : String.valueOf(arguments.get(0));
         ClusterCommand member = members.get(word);
         if (member == null) {
-            ShellFailure wrong = ShellFailure.usage("cluster:" + name + " is followed by one of "
-                    + String.join(", ", members.keySet()) + (word.isEmpty() ? "" : ", not by \"" + word + "\""));
+            ShellFailure wrong = ShellFailure.usage("cluster:" + name + " needs one of the subcommands "
+                    + String.join(", ", members.keySet()) + (word.isEmpty() ? "" : ", not \"" + word + "\""));
             throw new CommandException(String.valueOf(wrong.getMessage()), wrong);
         }
         return member.execute(session, arguments.subList(1, arguments.size()));

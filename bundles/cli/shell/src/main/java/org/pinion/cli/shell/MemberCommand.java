@@ -29,9 +29,9 @@ final class MemberCommand {
         return new Command<>(
                 "peers add",
                 List.of(Argument.one("peer", Source.PEER)),
-                "Let a peer into the cluster",
-                "For a peer that is already reachable from here, by its id.",
-                List.of(Example.of("{} 12D3KooW…", "lets a peer in")),
+                "Add a peer to the cluster",
+                "The peer is given by its ID and must already be reachable from this peer.",
+                List.of(Example.of("{} 12D3KooW…", "adds a peer to the cluster")),
                 List.of(Encoding.option()),
                 call -> {
                     PeerInfo peer = call.peers().addPeer(call.peer(call.argument(0), "parsing peer ID"));

@@ -27,7 +27,7 @@ import org.pinion.client.catalogue.Output;
  * longer than a screen stops after each one. For one thread.
  */
 final class Screen implements Output {
-    private static final String MORE = "-- more: space = next screen, enter = next line, a = all, q = enough --";
+    private static final String MORE = "-- more: space = next screen, enter = next line, a = all, q = quit --";
 
     /** The terminal behind a screen. */
     interface Terminal {

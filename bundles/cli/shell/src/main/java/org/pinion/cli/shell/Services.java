@@ -17,41 +17,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.adder.Adder;
-import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Components;
-import org.pinion.spi.cluster.Health;
-import org.pinion.spi.cluster.Peers;
-import org.pinion.spi.cluster.PinStatuses;
-import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.pintracker.PinReconciler;
-import org.pinion.spi.state.PinIndexes;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.events.EventLog;
 
 /** The services of the peer, looked up when a command needs them and given back when it ends. For one thread. */
 interface Services extends AutoCloseable {
-    /** What is not there, and who would bring it. */
-    Map<Class<?>, String> PROVIDERS = Map.ofEntries(
-            Map.entry(Pinset.class, "cluster"),
-            Map.entry(PinsetImport.class, "cluster"),
-            Map.entry(PinStatuses.class, "cluster"),
-            Map.entry(Peers.class, "cluster"),
-            Map.entry(Health.class, "cluster"),
-            Map.entry(Bandwidth.class, "libp2p.host"),
-            Map.entry(Components.class, "list of components"),
-            Map.entry(LiveConfig.class, "live configuration"),
-            Map.entry(PinReconciler.class, "pintracker"),
-            Map.entry(PinIndexes.class, "state"),
-            Map.entry(PinText.class, "state"),
-            Map.entry(Adder.class, "adder"));
+    /** How errors name a service that is missing. */
+    Map<Class<?>, String> PROVIDERS = Map.of(
+            Components.class,
+            "list of components",
+            LiveConfig.class,
+            "live configuration",
+            EventLog.class,
+            "event log");
 
     /** The service of that type; null while nobody offers one. */
     <T> @Nullable T find(Class<T> type);
-
-    /** Offers a listener until the result is closed. */
-    <T> Registration offer(Class<T> type, T listener);
 
     /** The service of that type. */
     default <T> T get(Class<T> type) {
@@ -61,17 +43,11 @@ interface Services extends AutoCloseable {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
                     "the " + name
-                            + " is away; cluster:components says why, and the same command works once it is back");
+                            + " is not available; cluster:components or bundle:list shows the reason; try again when it is active");
         }
         return service;
     }
 
     @Override
     void close();
-
-    /** An offer that can be taken back. */
-    interface Registration extends AutoCloseable {
-        @Override
-        void close();
-    }
 }

@@ -14,42 +14,39 @@
 package org.pinion.cli.shell;
 
 import java.time.InstantSource;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.pinion.client.Offsets;
-import org.pinion.client.catalogue.CommandRun;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;
 import org.pinion.client.command.Options;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.adder.Adder;
 
-/** One run of a command in the process of the peer, by its services. For one thread. */
-final class ShellCall extends CommandRun {
+/** One run of a command in the process of the peer, through its endpoints or its services. For one thread. */
+final class ShellCall extends ClientRun {
     private final Services services;
     private final Surroundings around;
-    private final Offsets offsets = new Offsets();
 
-    ShellCall(Options words, InstantSource clock, Services services, Output output, Surroundings around) {
-        super(words, clock, cluster(services), encoding(words), output);
+    ShellCall(
+            Options words,
+            InstantSource clock,
+            Services services,
+            ClusterClient client,
+            Executor sender,
+            Output output,
+            Surroundings around) {
+        super(words, clock, client, sender, encoding(words), output);
         this.services = services;
         this.around = around;
-    }
-
-    private static Cluster cluster(Services services) {
-        return new Cluster(
-                new LocalPeers(services),
-                new LocalPins(services),
-                new LocalStatuses(services),
-                new LocalHealth(services),
-                (source, params, output) -> services.get(Adder.class).add(source, params, output));
     }
 
     private static Encoding encoding(Options words) {
         String name = words.value(Encoding.option().name());
         Encoding encoding = name.isEmpty() ? Encoding.TEXT : Encoding.of(name);
         if (encoding == null) {
-            throw ShellFailure.usage("no encoding \"" + name + "\": "
+            throw ShellFailure.usage("unknown encoding \"" + name + "\"; use one of "
                     + String.join(", ", Encoding.option().words()));
         }
         return encoding;
@@ -61,11 +58,6 @@ final class ShellCall extends CommandRun {
 
     <T> T service(Class<T> type) {
         return services.get(type);
-    }
-
-    @Override
-    protected Offsets offsets() {
-        return offsets;
     }
 
     @Override
@@ -83,7 +75,7 @@ final class ShellCall extends CommandRun {
         try {
             return PeerId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw ShellFailure.usage("neither the id nor the name of a peer: \"" + text + "\"");
+            throw ShellFailure.usage("not the ID or name of a peer: \"" + text + "\"");
         }
     }
 
@@ -110,7 +102,7 @@ final class ShellCall extends CommandRun {
     @Override
     protected RuntimeException tooLate(Cid cid) {
         return ShellFailure.failed(
-                "not there within " + option("wait-timeout") + "; cluster:status " + cid + " tells how far it is");
+                "timed out after " + option("wait-timeout") + "; cluster:status " + cid + " shows the progress");
     }
 
     @Override

@@ -29,7 +29,7 @@ final class ShellFailure extends RuntimeException {
     static final UsageErrors ERRORS = new UsageErrors() {
         @Override
         public RuntimeException unknown(String word, String name) {
-            return usage("no option " + word + "; --help shows those that there are");
+            return usage("unknown option " + word + "; --help lists the options");
         }
 
         @Override

@@ -49,11 +49,13 @@ final class TextCommand implements Command {
     static List<TextCommand> all() {
         return List.of(
                 new TextCommand(
-                        "grep", "Lines that match a pattern: -c -E -F -i -n -o -q -v -w -x -m -A -B -C", Grep::new),
-                new TextCommand("head", "The first lines: -3, -n 3, -c 80", HeadTail::head),
+                        "grep",
+                        "Print the lines that match a pattern: -c -E -F -i -n -o -q -v -w -x -m -A -B -C",
+                        Grep::new),
+                new TextCommand("head", "Print the first lines: -3, -n 3, -c 80", HeadTail::head),
                 new TextCommand(
-                        "tail", "The last lines: -3, -n 3, -n +3; shell:tail -f follows a file", HeadTail::tail),
-                new TextCommand("uniq", "One of equal lines that follow each other: -c -d -u -i", Uniq::new));
+                        "tail", "Print the last lines: -3, -n 3, -n +3; shell:tail -f follows a file", HeadTail::tail),
+                new TextCommand("uniq", "Merge adjacent identical lines: -c -d -u -i", Uniq::new));
     }
 
     @Override

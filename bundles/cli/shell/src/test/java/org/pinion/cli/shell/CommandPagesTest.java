@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cli.ctl.Ctl;
 import org.pinion.client.catalogue.Catalogue;
@@ -38,7 +39,13 @@ class CommandPagesTest {
     private static final String COMMANDS = "| command | example | what it does |";
     private static final String OPTIONS = "| option | of | default | what it means |";
 
-    private final List<ClusterCommand> shell = new FakePeer().commands();
+    private final FakePeer peer = new FakePeer();
+    private final List<ClusterCommand> shell = peer.commands();
+
+    @AfterEach
+    void close() {
+        peer.close();
+    }
 
     @Test
     void thePageOfCtlHasItsCommandsAndOptions() throws IOException {
@@ -89,7 +96,7 @@ class CommandPagesTest {
     void aCommandThatBothProgramsHaveStandsInTheCatalogueOnly() {
         Set<String> paths = new HashSet<>();
         Catalogue.all().forEach(command -> assertThat(paths.add(command.path())).isTrue());
-        List<Command<?>> own = new ArrayList<>(ClusterCommands.own());
+        List<Command<?>> own = new ArrayList<>(CommandTable.own());
         Ctl.commands().stream().skip(paths.size()).forEach(own::add);
         assertThat(own)
                 .hasSizeGreaterThan(5)

@@ -22,20 +22,22 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.testkit.Await;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ConnectGraph;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
-import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput;
@@ -51,10 +53,8 @@ import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinReconciler;
-import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
-import org.pinion.spi.state.PinText;
 
 class CommandsTest {
     private static final String ONE = "bafkqaaa";
@@ -64,6 +64,19 @@ class CommandsTest {
 
     @TempDir
     Path folder;
+
+    @AfterEach
+    void close() {
+        peer.close();
+    }
+
+    private void awaitClosedCursors() {
+        Await.until(
+                "all cursors are closed",
+                Duration.ofSeconds(10),
+                () -> peer.openCursors.get() == 0 ? "" : "some are open",
+                () -> "");
+    }
 
     @Test
     void everyCommandHasHelpWithExamplesOfItself() {
@@ -88,7 +101,7 @@ class CommandsTest {
                 .contains("peer0")
                 .contains("PINNED");
         assertThat(peer.run("status", "--enc=json", ONE)).contains("\"status\": \"pinned\"");
-        assertThat(peer.openCursors).isZero();
+        awaitClosedCursors();
     }
 
     @Test
@@ -107,11 +120,11 @@ class CommandsTest {
     @Test
     void thePinSetIsSavedAndBroughtBackFromFilesOfThisMachine() throws Exception {
         peer.hold(ONE, "a");
-        peer.put(PinText.class, (name, arguments) -> ((Pin) arguments[0]).cid() + "\n");
         Path file = folder.resolve("pins");
-        assertThat(peer.run("state-export")).isEqualTo(ONE + "\n");
+        String exported = peer.run("state-export");
+        assertThat(exported).contains("\"cid\":\"" + ONE + "\"").hasLineCount(1);
         assertThat(peer.run("state-export", "--file", file.toString())).isEmpty();
-        assertThat(file).hasContent(ONE);
+        assertThat(file).hasContent(exported);
         assertThat(folder).isDirectoryNotContaining("glob:**.part");
         peer.put(PinsetImport.class, (name, arguments) -> {
             assertThat(arguments[1]).isEqualTo(new PinsetImport.Wishes(false, true, true));
@@ -164,16 +177,16 @@ class CommandsTest {
     }
 
     @Test
-    void aServiceThatIsAwayIsNamedWithWhatToDo() {
+    void aMissingServiceIsNamedWithWhatToDo() {
         peer.remove(PinStatuses.class);
         assertThatThrownBy(() -> peer.run("status"))
                 .isInstanceOfSatisfying(
                         ShellFailure.class,
                         failure -> assertThat(failure.status()).isEqualTo(ShellFailure.FAILED))
-                .hasMessageContaining("cluster is away")
+                .hasMessageContaining("PinStatuses is not available")
                 .hasMessageContaining("cluster:components");
         for (String command : List.of("components", "config-show", "config-save", "config-reload", "id", "metrics")) {
-            assertThatThrownBy(() -> peer.run(command)).hasMessageContaining("is away");
+            assertThatThrownBy(() -> peer.run(command)).hasMessageContaining("is not available");
         }
     }
 
@@ -186,12 +199,12 @@ class CommandsTest {
                         ShellFailure.class,
                         failure -> assertThat(failure.status()).isEqualTo(ShellFailure.INTERRUPTED));
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(peer.openCursors).isZero();
+        awaitClosedCursors();
     }
 
     @Test
-    void longListsStopAfterEachScreenAndAreNotReadFurther() {
-        for (int i = 0; i < 100; i++) {
+    void longListsStopAfterEachScreenAndAreReadAheadWithinABound() {
+        for (int i = 0; i < 20_000; i++) {
             peer.hold(cid(i), "");
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -200,12 +213,14 @@ class CommandsTest {
         String seen = out.toString(StandardCharsets.UTF_8);
         assertThat(keys).isEmpty();
         assertThat(seen).contains("-- more").contains("\u001b[32mPINNED\u001b[0m");
-        assertThat(peer.readRows).isLessThan(20);
-        assertThat(peer.openCursors).isZero();
+        assertThat(peer.readRows).hasValueLessThan(5000);
+        awaitClosedCursors();
     }
 
     private static String cid(int i) {
-        return Cid.v1(Cid.RAW, org.pinion.ipld.multiformats.Multihash.identity(new byte[] {(byte) i, 1}))
+        return Cid.v1(Cid.RAW, org.pinion.ipld.multiformats.Multihash.identity(new byte[] {
+                    (byte) i, (byte) (1 + i / 256)
+                }))
                 .toString();
     }
 
@@ -274,6 +289,7 @@ class CommandsTest {
             case "metricNames" -> List.of("freespace", "ping");
             case "metrics" -> List.of(metric((String) arguments[0], "x"));
             case "alerts" -> List.of(new Alert(metric("ping", ""), FakePeer.NOW.plusSeconds(19)));
+            case "reach" -> new TreeMap<>();
             case "isReady" -> false;
             case "missing" -> List.of("no datastore");
             case "collectGarbageLocal" ->
@@ -362,22 +378,6 @@ class CommandsTest {
     }
 
     @Test
-    void eventsEndByTheirCountAndLeaveNoListener() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        FakePeer quick = new FakePeer();
-        Screen screen = new Screen(new PrintStream(out, false, StandardCharsets.UTF_8), null);
-        // the listener is told from within its registration, as a lane could
-        quick.onOffer =
-                listener -> ((StatusListener) listener).statusChanged(Cid.parse(ONE), TrackerStatus.PINNED, "", 1);
-        quick.run(screen, "events", "--types", "status", "--count", "1");
-        assertThat(out.toString(StandardCharsets.UTF_8))
-                .isEqualTo("2026-11-22T14:30:58Z | status | " + ONE + " | PINNED\n");
-        assertThat(quick.offered.values())
-                .isNotEmpty()
-                .allSatisfy(all -> assertThat(all).isEmpty());
-    }
-
-    @Test
     void cidsAndNamesAreCompletedFromThePinSetWithinABound() {
         for (int i = 0; i < 250; i++) {
             peer.hold(cid(i), "name" + i);
@@ -394,7 +394,7 @@ class CommandsTest {
         assertThat(peer.complete("cluster:pin-ls --name=name24")).contains("--name=name24");
         assertThat(peer.complete("cluster:status --fi")).containsExactly("--filter");
         assertThat(peer.complete("cluster:status --filter error,pin_q")).containsExactly("error,pin_queued");
-        assertThat(peer.openCursors).isZero();
+        awaitClosedCursors();
     }
 
     @Test

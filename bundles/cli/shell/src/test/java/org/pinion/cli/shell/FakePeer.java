@@ -19,21 +19,21 @@ import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.restapi.PeerEndpoints;
+import org.pinion.cli.shell.transport.InProcessTransport;
 import org.pinion.client.catalogue.CommandRun.Surroundings;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
+import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
@@ -42,26 +42,31 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Parts;
 
-/** A peer in memory, behind the real commands and renderers. */
-final class FakePeer {
+/** A peer in memory, behind the real commands, client and endpoints. */
+final class FakePeer implements AutoCloseable {
     static final PeerId PEER = PeerId.parse("12D3KooWGuqejmiB77fdqcF6L6PHUT93tZzCXSQ1b4HdRBUQuM8F");
     static final Instant NOW = Instant.parse("2026-11-22T14:30:58Z");
 
-    private final Map<Class<?>, Object> services = new HashMap<>();
-    final Map<Class<?>, List<Object>> offered = new HashMap<>();
+    final Executors executors = Executors.onClassPath();
+    final TestServices services = new TestServices();
+    final PeerEndpoints endpoints = new PeerEndpoints(services.context(), executors);
+    private final Parts parts = new Parts(services.context());
+    private final Workers workers = executors.workers("test.shell", 8, 8);
     final TreeMap<Cid, Pin> pins = new TreeMap<>();
-    final List<String> calls = new ArrayList<>();
-    int openCursors;
-    int readRows;
-    TrackerStatus status = TrackerStatus.PINNED;
+    final List<String> calls = new CopyOnWriteArrayList<>();
+    final AtomicInteger openCursors = new AtomicInteger();
+    final AtomicInteger readRows = new AtomicInteger();
+    volatile TrackerStatus status = TrackerStatus.PINNED;
     Instant now = NOW;
 
     @Nullable
     InputStream piped;
-
-    Consumer<Object> onOffer = listener -> {};
 
     FakePeer() {
         put(Pinset.class, (name, arguments) -> switch (name) {
@@ -87,11 +92,12 @@ final class FakePeer {
     <T> void put(Class<T> type, Answers answers) {
         services.put(
                 type,
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
-                    Object[] given = arguments == null ? new Object[0] : arguments;
-                    calls.add(method.getName() + Arrays.toString(given));
-                    return answers.answer(method.getName(), given);
-                }));
+                type.cast(Proxy.newProxyInstance(
+                        type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                            Object[] given = arguments == null ? new Object[0] : arguments;
+                            calls.add(method.getName() + Arrays.toString(given));
+                            return answers.answer(method.getName(), given);
+                        })));
     }
 
     void remove(Class<?> type) {
@@ -116,23 +122,20 @@ final class FakePeer {
     }
 
     Cursor<Pin> list(@Nullable Cid after) {
-        openCursors++;
+        openCursors.incrementAndGet();
         var rows = (after == null ? pins : pins.tailMap(after, false)).values().iterator();
         return new Cursor<>() {
             private boolean closed;
 
             @Override
             public @Nullable Pin next() {
-                if (Thread.currentThread().isInterrupted()) {
-                    throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted");
-                }
-                readRows++;
+                readRows.incrementAndGet();
                 return rows.hasNext() ? rows.next() : null;
             }
 
             @Override
             public void close() {
-                openCursors -= closed ? 0 : 1;
+                openCursors.addAndGet(closed ? 0 : -1);
                 closed = true;
             }
         };
@@ -166,7 +169,19 @@ final class FakePeer {
     }
 
     List<ClusterCommand> commands() {
-        return ClusterCommands.all(Lookup::new, () -> now);
+        return CommandTable.builtIn(context());
+    }
+
+    CommandContext context() {
+        return new CommandContext(
+                Lookup::new, () -> new InProcessTransport(parts.of(EndpointRegistry.class), workers), () -> now);
+    }
+
+    @Override
+    public void close() {
+        endpoints.close();
+        parts.close();
+        workers.close();
     }
 
     List<String> complete(String line) {
@@ -178,15 +193,7 @@ final class FakePeer {
     private final class Lookup implements Services {
         @Override
         public <T> @Nullable T find(Class<T> type) {
-            return type.cast(services.get(type));
-        }
-
-        @Override
-        public <T> Registration offer(Class<T> type, T listener) {
-            List<Object> all = offered.computeIfAbsent(type, any -> new ArrayList<>());
-            all.add(listener);
-            onOffer.accept(listener);
-            return () -> all.remove(listener);
+            return parts.of(type).now();
         }
 
         @Override

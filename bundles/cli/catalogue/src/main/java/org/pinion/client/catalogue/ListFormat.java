@@ -33,7 +33,7 @@ import org.pinion.spi.flow.Cursor;
  * @param cells rows for one item, each with a cell per column
  * @param keys what can be sorted by
  */
-record Listing<T>(
+record ListFormat<T>(
         Function<T, String> text,
         Function<T, String> json,
         Function<T, String> oldJson,
@@ -45,13 +45,13 @@ record Listing<T>(
     /** The same in characters of text: rows can be long. */
     private static final long MAX_SORTED_CHARS = 50_000_000;
 
-    private static final Comparator<String> NATURAL = Listing::compare;
+    private static final Comparator<String> NATURAL = ListFormat::compare;
 
     /** The options of lists that have these keys. */
     static List<Option> options(String... keys) {
         return List.of(
                 Option.choice(List.of(keys), "sort by: " + String.join(", ", keys), "sort"),
-                Option.flag("the other way round", "reverse"));
+                Option.flag("reverse the sort order", "reverse"));
     }
 
     private record Keyed(String key, String text) {}
@@ -129,8 +129,7 @@ record Listing<T>(
 
     private static RuntimeException tooMany(CommandRun call, int rows) {
         return call.failed(
-                "sorting",
-                "the list has more than " + rows + " rows, too many to sort: use a filter, or leave --sort out");
+                "sorting", "the list has more than " + rows + " rows, too many to sort: use a filter, or omit --sort");
     }
 
     private void table(CommandRun call, Cursor<T> rows) {

@@ -1,0 +1,64 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.Offsets;
+import org.pinion.client.command.Options;
+
+/** A run of a command that sends all its requests through one {@link ClusterClient}. For one thread. */
+@ConsumerType
+public abstract class ClientRun extends CommandRun {
+    private final ClusterClient client;
+
+    /**
+     * Creates a run.
+     *
+     * @param client stays the caller's to close
+     * @param sender runs an upload while the command's thread reads the response
+     */
+    protected ClientRun(
+            Options words,
+            InstantSource clock,
+            ClusterClient client,
+            Executor sender,
+            Encoding encoding,
+            Output output) {
+        super(
+                words,
+                clock,
+                new Cluster(
+                        client,
+                        client,
+                        client,
+                        client,
+                        (source, params, added) -> client.add(source, params, sender, added)),
+                encoding,
+                output);
+        this.client = client;
+    }
+
+    /** The client, for endpoints that have no method of their own. */
+    public final ClusterClient client() {
+        return client;
+    }
+
+    @Override
+    protected final Offsets offsets() {
+        return client.offsets();
+    }
+}

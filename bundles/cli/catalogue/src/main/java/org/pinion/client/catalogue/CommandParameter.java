@@ -1,0 +1,107 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.util.List;
+import org.pinion.client.GoTime;
+import org.pinion.client.catalogue.Command.Argument;
+import org.pinion.client.command.Option;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Parameter;
+
+/** A parameter of an endpoint as an argument or an option of its command. */
+record CommandParameter(Parameter declared) {
+    String name() {
+        return declared.name();
+    }
+
+    boolean isRepeated() {
+        return declared.schema().type().equals("array");
+    }
+
+    Argument argument() {
+        Source source = switch (keyword("format")) {
+            case "cid" -> Source.CID;
+            case "peer" -> Source.PEER;
+            default -> Source.NONE;
+        };
+        return new Argument(name(), declared.required(), isRepeated(), source);
+    }
+
+    Option option() {
+        boolean flag = !isRepeated() && keyword("type").equals("boolean");
+        Option.Kind kind = flag ? Option.Kind.FLAG : isRepeated() ? Option.Kind.TEXTS : Option.Kind.TEXT;
+        String otherwise = RowPrinter.line(keyword("default"));
+        String note = declared.required() ? " (required)" : flag && otherwise.equals("true") ? " (default: true)" : "";
+        return new Option(List.of(name()), kind, flag ? "false" : otherwise, description() + note, choices());
+    }
+
+    String description() {
+        List<String> choices = choices();
+        return RowPrinter.line(declared.description())
+                + (choices.isEmpty() ? "" : " (one of " + String.join(", ", choices) + ")");
+    }
+
+    /**
+     * The value to send for what the user typed.
+     *
+     * @throws IllegalArgumentException if it does not have the declared type; ranges are the peer's to check
+     */
+    String value(String typed, CommandRun call) {
+        List<String> choices = choices();
+        if (!choices.isEmpty() && !choices.contains(typed)) {
+            throw new IllegalArgumentException("\"" + typed + "\" is not one of " + String.join(", ", choices));
+        }
+        if (keyword("type").equals("integer") && !typed.matches("-?[0-9]+")) {
+            throw new IllegalArgumentException("\"" + typed + "\" is not a whole number");
+        }
+        return switch (keyword("format")) {
+            case "cid" -> {
+                call.cid(typed);
+                yield typed;
+            }
+            case "duration" -> {
+                GoTime.duration(typed);
+                yield typed;
+            }
+            case "peer" -> peer(typed, call);
+            default -> typed;
+        };
+    }
+
+    /** The shell resolves the names of reachable peers; any other name is left to the endpoint. */
+    private static String peer(String typed, CommandRun call) {
+        try {
+            return call.peer(typed, "parsing peer ID").toString();
+        } catch (RuntimeException unknown) {
+            return typed;
+        }
+    }
+
+    private List<String> choices() {
+        return valueSchema().keywords().get("enum") instanceof List<?> choices
+                ? choices.stream()
+                        .map(choice -> RowPrinter.line(String.valueOf(choice)))
+                        .toList()
+                : List.of();
+    }
+
+    private String keyword(String name) {
+        return String.valueOf(valueSchema().keywords().getOrDefault(name, ""));
+    }
+
+    private ApiSchema valueSchema() {
+        return declared.schema().keywords().get("items") instanceof ApiSchema items ? items : declared.schema();
+    }
+}

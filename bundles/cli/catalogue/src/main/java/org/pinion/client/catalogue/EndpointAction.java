@@ -1,0 +1,146 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.pinion.spi.endpoint.Parameter;
+
+/** Runs a {@link ContributedCommand}: builds the request from the command line and prints the response. */
+final class EndpointAction implements Command.Action<ClientRun> {
+    /** Options of the programs themselves, which a parameter cannot replace. */
+    private static final Set<String> RESERVED = Set.of("help", "h", "encoding", "enc");
+
+    private final ContributedCommand declared;
+    private final List<CommandParameter> arguments = new ArrayList<>();
+    private final List<CommandParameter> options = new ArrayList<>();
+
+    EndpointAction(ContributedCommand declared) {
+        this.declared = declared;
+        Map<String, CommandParameter> byName = new LinkedHashMap<>();
+        declared.parameters().forEach(parameter -> byName.put(parameter.name(), new CommandParameter(parameter)));
+        for (String name : declared.form().arguments()) {
+            CommandParameter argument = byName.remove(name);
+            if (argument != null) {
+                arguments.add(argument);
+            }
+        }
+        byName.keySet().removeAll(RESERVED);
+        options.addAll(byName.values());
+    }
+
+    Command<ClientRun> command() {
+        StringBuilder about = new StringBuilder();
+        arguments.forEach(argument -> about.append(argument.name() + ": " + argument.description() + "\n"));
+        about.append("Contributed by a bundle of the peer. Calls " + declared.method() + " " + declared.path() + ".");
+        return new Command<>(
+                declared.form().words(),
+                arguments.stream().map(CommandParameter::argument).toList(),
+                RowPrinter.line(declared.summary()),
+                about.toString(),
+                List.of(),
+                options.stream().map(CommandParameter::option).toList(),
+                this);
+    }
+
+    @Override
+    public void run(ClientRun call) {
+        String target = target(call);
+        // Flushing before each read shows the rows of a slow stream as they arrive.
+        try (JsonRows rows = new JsonRows(
+                call.client().request(declared.method(), target),
+                !call.encoding().isJson(),
+                call.output()::flush)) {
+            new RowPrinter(declared.form(), call).print(rows);
+        } catch (IOException e) {
+            throw JsonRows.unusable(declared.method() + " " + declared.path(), e);
+        }
+    }
+
+    private String target(ClientRun call) {
+        String path = declared.path();
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        for (Map.Entry<CommandParameter, List<String>> given : values(call).entrySet()) {
+            CommandParameter parameter = given.getKey();
+            String name = parameter.name();
+            if (given.getValue().isEmpty() && parameter.declared().required()) {
+                String missing = options.contains(parameter) ? "--" + name : "<" + name + ">";
+                throw call.wrong("parsing arguments", declared.form().words() + " needs " + missing);
+            }
+            for (String typed : given.getValue()) {
+                try {
+                    String value = parameter.value(typed, call);
+                    if (parameter.declared().location() == Parameter.Location.PATH) {
+                        path = fill(path, name, value);
+                    } else {
+                        query.add(encode(name) + "=" + encode(value));
+                    }
+                } catch (IllegalArgumentException e) {
+                    throw call.wrong("parsing " + name, "invalid " + name + ": " + e.getMessage());
+                }
+            }
+        }
+        return path + query;
+    }
+
+    /** Only what the user typed is sent, so that the peer applies its own defaults. */
+    private Map<CommandParameter, List<String>> values(ClientRun call) {
+        Map<CommandParameter, List<String>> values = new LinkedHashMap<>();
+        List<String> rest = call.arguments();
+        for (CommandParameter argument : arguments) {
+            int count = argument.isRepeated() ? rest.size() : Math.min(1, rest.size());
+            values.put(argument, rest.subList(0, count));
+            rest = rest.subList(count, rest.size());
+        }
+        if (!rest.isEmpty()) {
+            throw call.wrong("parsing arguments", declared.form().words() + " does not take \"" + rest.get(0) + "\"");
+        }
+        for (CommandParameter option : options) {
+            List<String> all = call.options(option.name());
+            values.put(option, option.isRepeated() || all.isEmpty() ? all : List.of(call.option(option.name())));
+        }
+        return values;
+    }
+
+    private static String fill(String path, String variable, String value) {
+        String rest = "{" + variable + "...}";
+        if (!path.contains(rest)) {
+            return path.replace("{" + variable + "}", segment(value));
+        }
+        StringJoiner segments = new StringJoiner("/");
+        for (String part : value.replaceAll("^/|/$", "").split("/", -1)) {
+            segments.add(segment(part));
+        }
+        return path.replace(rest, segments.toString());
+    }
+
+    /** A server would redirect an empty or dotted segment to another route, which must not get this request. */
+    private static String segment(String text) {
+        if (text.isEmpty() || text.equals(".") || text.equals("..")) {
+            throw new IllegalArgumentException("\"" + text + "\" cannot be part of a path");
+        }
+        return encode(text).replace("+", "%20");
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

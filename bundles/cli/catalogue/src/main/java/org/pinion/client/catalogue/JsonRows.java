@@ -1,0 +1,204 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import java.io.Closeable;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.ApiException;
+
+/**
+ * Reads a response of unknown shape one value at a time, as maps, lists, strings and literals. Only one value is in memory. For
+ * one thread.
+ */
+final class JsonRows implements Closeable {
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final int MAX_ROW_BYTES = 16 << 20;
+    private static final Literal NULL = new Literal("null");
+
+    /** A number, a boolean or null, as it was sent. */
+    private record Literal(String json) {}
+
+    private final InputStream body;
+    private final boolean splitArrays;
+    private @Nullable JsonParser parser;
+    private long rowBytes;
+    private Object row = NULL;
+
+    /**
+     * Takes over a response body.
+     *
+     * @param splitArrays whether each item of a top-level array is a row of its own
+     * @param beforeRead runs before each read that may block
+     */
+    JsonRows(InputStream response, boolean splitArrays, Runnable beforeRead) {
+        this.splitArrays = splitArrays;
+        this.body = new FilterInputStream(response) {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                if (rowBytes > MAX_ROW_BYTES) {
+                    throw new IOException("a single JSON value has more than " + MAX_ROW_BYTES + " bytes");
+                }
+                beforeRead.run();
+                int size = super.read(target, offset, length);
+                rowBytes += Math.max(0, size);
+                return size;
+            }
+        };
+    }
+
+    /** Moves to the next row; false at the end of the response. */
+    boolean next() throws IOException {
+        if (parser == null) {
+            parser = JSON.createParser(body);
+        }
+        JsonParser in = parser;
+        rowBytes = 0;
+        for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+            boolean opensRows = splitArrays
+                    && token == JsonToken.START_ARRAY
+                    && in.getParsingContext().getParent().inRoot();
+            if (!opensRows && token != JsonToken.END_ARRAY) {
+                row = read(in);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Object row() {
+        return row;
+    }
+
+    /** The parser limits the nesting depth, and with it this recursion. */
+    private static Object read(JsonParser in) throws IOException {
+        if (in.isExpectedStartObjectToken()) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                in.nextToken();
+                fields.put(name, read(in));
+            }
+            return fields;
+        }
+        if (in.isExpectedStartArrayToken()) {
+            List<Object> items = new ArrayList<>();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                items.add(read(in));
+            }
+            return items;
+        }
+        return in.hasToken(JsonToken.VALUE_STRING) ? in.getText() : new Literal(in.getText());
+    }
+
+    @Override
+    public void close() throws IOException {
+        body.close();
+    }
+
+    /** The failure for a response that could not be read, with the code of a request that got no usable response. */
+    static ApiException unusable(String request, IOException e) {
+        String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+        return new ApiException("the response to " + request + " cannot be used: " + reason, e);
+    }
+
+    /** The items of an array in a field; none if the field is missing. */
+    static List<?> items(Object value, String field) {
+        return field(value, field) instanceof List<?> items ? items : List.of();
+    }
+
+    /** The text of a field, named by its keys joined with dots; empty if it is missing or null. */
+    static String text(Object value, String field) {
+        return text(field(value, field));
+    }
+
+    /** A value as text: a string without quotes, an array separated by commas, an object as JSON, and null as nothing. */
+    static String text(Object value) {
+        if (value instanceof List<?> items) {
+            return items.stream().map(JsonRows::text).collect(Collectors.joining(", "));
+        }
+        return value instanceof String text ? text : value.equals(NULL) ? "" : json(value, false);
+    }
+
+    private static Object field(Object value, String name) {
+        if (!(value instanceof Map<?, ?> fields)) {
+            return NULL;
+        }
+        Object found = fields.get(name);
+        if (found != null) {
+            return found;
+        }
+        int dot = name.indexOf('.');
+        Object inner = dot < 0 ? null : fields.get(name.substring(0, dot));
+        return inner == null ? NULL : field(inner, name.substring(dot + 1));
+    }
+
+    /** A value as JSON, on one line or indented as the built-in commands do. */
+    static String json(Object value, boolean indented) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            if (indented) {
+                DefaultIndenter indent = new DefaultIndenter("    ", "\n");
+                Separators separators = Separators.createDefaultInstance()
+                        .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                        .withObjectEmptySeparator("")
+                        .withArrayEmptySeparator("");
+                out.setPrettyPrinter(new DefaultPrettyPrinter(separators)
+                        .withObjectIndenter(indent)
+                        .withArrayIndenter(indent));
+            }
+            write(out, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private static void write(JsonGenerator out, Object value) throws IOException {
+        if (value instanceof Map<?, ?> fields) {
+            out.writeStartObject();
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                out.writeFieldName(String.valueOf(field.getKey()));
+                write(out, field.getValue());
+            }
+            out.writeEndObject();
+        } else if (value instanceof List<?> items) {
+            out.writeStartArray();
+            for (Object item : items) {
+                write(out, item);
+            }
+            out.writeEndArray();
+        } else if (value instanceof Literal literal) {
+            out.writeRawValue(literal.json());
+        } else {
+            out.writeString(value.toString());
+        }
+    }
+}

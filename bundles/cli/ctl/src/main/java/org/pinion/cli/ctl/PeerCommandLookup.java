@@ -1,0 +1,71 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.ctl;
+
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.ApiException;
+import org.pinion.client.ClientSettings;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.TerminalText;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
+
+/** The commands that the peer's bundles contribute. It is requested only for words that no built-in command has. */
+final class PeerCommandLookup {
+    /** A typing error should not wait long for a peer that does not respond; {@code --timeout} replaces this limit. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private List<Command<ClientRun>> commands = List.of();
+    private String failure = "";
+
+    /** Sends the request. A failure leaves the list empty. */
+    PeerCommandLookup(ClientSettings settings) {
+        try (ClusterClient client =
+                new ClusterClient(settings.timeout().isZero() ? settings.withTimeout(TIMEOUT) : settings)) {
+            commands = Commands.contributed(client);
+        } catch (ApiException e) {
+            // With no peer running the word is most likely a typing error; any other failure may hide a real command.
+            if (!(e.getCause() instanceof SocketException)) {
+                failure = "\nThe peer's contributed commands could not be listed: "
+                        + TerminalText.safe(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** The command that a command line begins with; null if there is none. */
+    @Nullable
+    Command<ClientRun> find(List<String> words) {
+        String two = words.size() < 2 ? "" : words.get(0) + " " + words.get(1);
+        return commands.stream()
+                .filter(command ->
+                        command.path().equals(words.get(0)) || command.path().equals(two))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The commands of a group. */
+    List<Command<ClientRun>> members(String group) {
+        return commands.stream()
+                .filter(command -> command.group().equals(group))
+                .toList();
+    }
+
+    /** The failure for a word that neither this program nor the peer knows. */
+    CtlException unknown(String word) {
+        return new CtlException(CtlException.NO_SUCH_TOPIC, "No help topic for '" + word + "'" + failure);
+    }
+}

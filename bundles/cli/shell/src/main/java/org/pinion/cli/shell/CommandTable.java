@@ -1,0 +1,151 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.shell;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.karaf.shell.api.console.Registry;
+import org.pinion.client.catalogue.Catalogue;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.ContributedCommand;
+import org.pinion.client.catalogue.Encoding;
+import org.pinion.client.command.Option;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the {@code cluster:*} commands in the shell's registry: the built-in ones, the contributed ones, and their groups. */
+final class CommandTable {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cli.shell");
+    private static final List<Option> COMMON = List.of(Encoding.option());
+    private static final Map<String, String> ALIASES = Map.of(
+            "pin-ls", "allocations", "health-graph", "graph", "health-metrics", "metrics", "health-raft", "raft");
+
+    private final Registry registry;
+    private final CommandContext context;
+    private final List<ClusterCommand> builtIn;
+    private Map<ContributedCommand, ClusterCommand> contributed = Map.of();
+    private Map<String, CompletedCommand> registered = Map.of();
+    private boolean closed;
+
+    /** Registers the built-in commands. */
+    CommandTable(Registry registry, CommandContext context) {
+        this.registry = registry;
+        this.context = context;
+        this.builtIn = builtIn(context);
+        update(List.of());
+    }
+
+    /** The commands of the catalogue and those that only the shell has, each under a name of one word. */
+    static List<ClusterCommand> builtIn(CommandContext context) {
+        List<ClusterCommand> all = new ArrayList<>();
+        Catalogue.all().forEach(command -> {
+            all.add(new ClusterCommand(name(command), command, COMMON, context));
+            String alias = ALIASES.get(name(command));
+            if (alias != null) {
+                all.add(new ClusterCommand(alias, command, COMMON, context));
+            }
+        });
+        own().forEach(command -> all.add(new ClusterCommand(name(command), command, List.of(), context)));
+        return all;
+    }
+
+    /** The commands that only the shell has. */
+    static List<Command<ShellCall>> own() {
+        List<Command<ShellCall>> own = new ArrayList<>(ConfigCommands.all());
+        own.add(0, MemberCommand.add());
+        own.add(EventsCommand.command());
+        return own;
+    }
+
+    private static String name(Command<?> command) {
+        return command.path().replace(' ', '-');
+    }
+
+    /** Replaces the contributed commands. Those that did not change stay registered throughout. */
+    synchronized void update(List<ContributedCommand> declarations) {
+        if (closed) {
+            return;
+        }
+        List<ClusterCommand> all = new ArrayList<>(builtIn);
+        Map<ContributedCommand, ClusterCommand> current = new HashMap<>();
+        for (ContributedCommand declared : declarations) {
+            ClusterCommand known = contributed.get(declared);
+            ClusterCommand command = known != null ? known : create(declared);
+            current.put(declared, command);
+            if (!declared.isShadowed() && isFree(command, all)) {
+                all.add(command);
+            } else if (known == null) {
+                LOG.warn(
+                        "the shell does not offer the command \"{}\" of {} {}: its name is taken; give it other words",
+                        declared.form().words(),
+                        declared.method(),
+                        declared.path());
+            }
+        }
+        contributed = current;
+        Map<String, CompletedCommand> wanted = new LinkedHashMap<>();
+        all.forEach(command -> wanted.put(command.getName(), command));
+        for (Group group : Group.of(all)) {
+            boolean same = registered.get(group.getName()) instanceof Group old && old.hasSameMembers(group);
+            wanted.put(group.getName(), same ? registered.get(group.getName()) : group);
+        }
+        register(wanted);
+    }
+
+    private ClusterCommand create(ContributedCommand declared) {
+        Command<? super ShellCall> command = declared.toCommand();
+        return new ClusterCommand(name(command), command, COMMON, context);
+    }
+
+    /** Commands and groups share one namespace. */
+    private static boolean isFree(ClusterCommand command, List<ClusterCommand> others) {
+        Set<String> names = new HashSet<>();
+        Set<String> groups = new HashSet<>();
+        for (ClusterCommand other : others) {
+            names.add(other.getName());
+            groups.add(other.command().group());
+        }
+        return !names.contains(command.getName())
+                && !groups.contains(command.getName())
+                && !names.contains(command.command().group());
+    }
+
+    /** Karaf unregisters by name, so an old command has to go before its replacement comes. */
+    private void register(Map<String, CompletedCommand> wanted) {
+        Map<String, CompletedCommand> before = registered;
+        before.forEach((name, command) -> {
+            if (!Objects.equals(wanted.get(name), command)) {
+                registry.unregister(command);
+            }
+        });
+        wanted.forEach((name, command) -> {
+            if (!Objects.equals(before.get(name), command)) {
+                registry.register(command);
+            }
+        });
+        registered = wanted;
+    }
+
+    /** Unregisters all commands. */
+    synchronized void close() {
+        closed = true;
+        register(Map.of());
+    }
+}

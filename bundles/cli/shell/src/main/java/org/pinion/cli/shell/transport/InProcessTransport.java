@@ -1,0 +1,102 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.shell.transport;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import org.pinion.client.ClientSettings;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.Transport;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.part.Part;
+
+/** Carries the requests of one client to the endpoints of this peer. Any thread. */
+public final class InProcessTransport implements Transport {
+    /** A client needs an address; this one is never dialed. */
+    private static final Multiaddr ADDRESS = Multiaddr.parse("/unix/in-process");
+
+    private final Part<EndpointRegistry> endpoints;
+    private final Executor workers;
+    private final List<FutureTask<?>> uploads = new CopyOnWriteArrayList<>();
+
+    /**
+     * Creates a transport.
+     *
+     * @param workers runs the handlers and uploads, which block
+     */
+    public InProcessTransport(Part<EndpointRegistry> endpoints, Executor workers) {
+        this.endpoints = endpoints;
+        this.workers = workers;
+    }
+
+    /** A client on this transport. Closing it cancels its requests and uploads. */
+    public ClusterClient client() {
+        return new ClusterClient(ClientSettings.of(ADDRESS).withTransport(this));
+    }
+
+    /** Runs an upload of the client, and interrupts it if it still waits for its source when the client is closed. */
+    public void upload(Runnable sender) {
+        FutureTask<Boolean> task = new FutureTask<>(sender, true);
+        uploads.add(task);
+        execute(task);
+    }
+
+    @Override
+    public boolean takes(Multiaddr address) {
+        return true;
+    }
+
+    /**
+     * Opens a channel for one request. Waits, as for any component, while the endpoints are being replaced.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} if their bundle is not active, or too many requests are running
+     */
+    @Override
+    public Channel open(Multiaddr address, Duration timeout) {
+        EndpointRegistry registry;
+        try {
+            registry = endpoints.get();
+        } catch (ClusterException e) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "this command needs the endpoints of the bundle org.pinion.api.restapi, which is not active;"
+                            + " bundle:list shows its state, and bundle:start or feature:install pinion-api-restapi brings it back",
+                    e);
+        }
+        InProcessChannel channel = new InProcessChannel(workers);
+        execute(() -> channel.serve(registry));
+        return channel;
+    }
+
+    private void execute(Runnable task) {
+        try {
+            workers.execute(task);
+        } catch (RejectedExecutionException e) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the shell cannot start another request: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        uploads.forEach(upload -> upload.cancel(true));
+    }
+}

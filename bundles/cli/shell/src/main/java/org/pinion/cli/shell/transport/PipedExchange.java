@@ -1,0 +1,171 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.shell.transport;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.http.Exchange;
+
+/**
+ * An endpoint's side of an in-process request. The response goes into a pipe with chunked coding. Only the status, the body and
+ * the error trailer are passed on; without the other headers, the client cannot be redirected to a socket.
+ */
+final class PipedExchange implements Exchange {
+    private static final String STREAM_ERROR = "X-Stream-Error";
+    private static final int NO_CONTENT = 204;
+    private static final int READ_BYTES = 64 << 10;
+    private static final int MAX_ERROR_CHARS = 8192;
+
+    private final Request request;
+    private final InputStream body;
+    private final BytePipe response;
+    private final Executor workers;
+    private final CompletionStage<Void> abandoned;
+    private int status = 200;
+    private String error = "";
+    private boolean committed;
+    private boolean finished;
+
+    /** @param abandoned completes when the client closes the connection */
+    PipedExchange(
+            Request request, InputStream body, BytePipe response, Executor workers, CompletionStage<Void> abandoned) {
+        this.request = request;
+        this.body = body;
+        this.response = response;
+        this.workers = workers;
+        this.abandoned = abandoned;
+    }
+
+    @Override
+    public Request request() {
+        return request;
+    }
+
+    @Override
+    public InputStream body() {
+        return body;
+    }
+
+    @Override
+    public CompletionStage<Optional<ByteBuffer>> read() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        byte[] bytes = new byte[READ_BYTES];
+                        int size = body.read(bytes);
+                        return size < 0 ? Optional.empty() : Optional.of(ByteBuffer.wrap(bytes, 0, size));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                workers);
+    }
+
+    @Override
+    public synchronized Exchange status(int newStatus) {
+        if (!committed) {
+            status = newStatus;
+        }
+        return this;
+    }
+
+    @Override
+    public Exchange header(String name, String value) {
+        return this;
+    }
+
+    @Override
+    public Exchange announceTrailer(String name) {
+        return this;
+    }
+
+    @Override
+    public synchronized Exchange trailer(String name, String value) {
+        if (name.equalsIgnoreCase(STREAM_ERROR)) {
+            error = value;
+        }
+        return this;
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> write(ByteBuffer data) {
+        int size = status == NO_CONTENT ? 0 : data.remaining();
+        // a chunk of size zero would end the response
+        if (size == 0) {
+            return response.write(bytes(commit()));
+        }
+        byte[] head = bytes(commit() + Integer.toHexString(size) + "\r\n");
+        return response.write(ByteBuffer.allocate(head.length + size + 2)
+                .put(head)
+                .put(data)
+                .put(bytes("\r\n"))
+                .array());
+    }
+
+    @Override
+    public synchronized boolean isCommitted() {
+        return committed;
+    }
+
+    @Override
+    public void onStop(Runnable task) {
+        abandoned.thenRun(() -> {
+            if (!isFinished()) {
+                task.run();
+            }
+        });
+    }
+
+    private synchronized boolean isFinished() {
+        return finished;
+    }
+
+    /** Ends the response. A failure becomes an error response or, after the first write, the error trailer. */
+    synchronized void finish(@Nullable Throwable failure) {
+        finished = true;
+        if (failure != null) {
+            ClusterException cause = ClusterException.of(failure);
+            error = String.valueOf(cause.getMessage());
+            if (!committed) {
+                status = cause.code().httpStatus();
+                var unused = write(ByteBuffer.wrap(bytes(error)));
+            }
+        }
+        String trailer =
+                error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)).replaceAll("[\r\n]+", " ");
+        String end = status == NO_CONTENT ? "" : "0\r\n" + STREAM_ERROR + ": " + trailer + "\r\n\r\n";
+        var unused = response.write(bytes(commit() + end));
+        response.end();
+    }
+
+    /** The head of the response at the first call, and nothing afterwards. */
+    private String commit() {
+        String head = committed ? "" : "HTTP/1.1 " + status + " \r\nTransfer-Encoding: chunked\r\n\r\n";
+        committed = true;
+        return head;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}
