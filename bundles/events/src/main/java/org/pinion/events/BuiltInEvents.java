@@ -50,7 +50,7 @@ public final class BuiltInEvents implements PinsetListener, AlertListener, Statu
     private static final int MAX_ERROR_CHARS = Event.MAX_TEXT_CHARS / 2;
 
     private final EventLog log;
-    private final Part<Secrets> secrets;
+    private final PeerId self;
     private final Parts parts;
     private final Part<Host> host;
     private @Nullable Host observed;
@@ -58,10 +58,10 @@ public final class BuiltInEvents implements PinsetListener, AlertListener, Statu
 
     /** Starts to observe the cluster's host. */
     @Activate
-    public BuiltInEvents(BundleContext context, @Reference EventLog log) {
+    public BuiltInEvents(BundleContext context, @Reference EventLog log, @Reference Secrets secrets) {
         this.log = log;
+        this.self = secrets.peerId();
         this.parts = new Parts(context);
-        this.secrets = parts.of(Secrets.class);
         this.host = parts.of(Host.class, "(pinion.host=cluster)");
         host.listen(this::followHost);
         followHost();
@@ -97,13 +97,9 @@ public final class BuiltInEvents implements PinsetListener, AlertListener, Statu
 
     @Override
     public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
-        Secrets identity = secrets.now();
-        if (identity == null) {
-            return; // the configuration is gone, so the peer is stopping
-        }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("cid", cid);
-        fields.put("peer", identity.peerId());
+        fields.put("peer", self);
         fields.put("status", status.text());
         fields.put("error", error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
         fields.put("attempt_count", attempts);

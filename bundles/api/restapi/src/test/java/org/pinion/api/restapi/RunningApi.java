@@ -74,8 +74,7 @@ final class RunningApi implements AutoCloseable {
         section.putAll(more);
         TestExecutors executors = new TestExecutors();
         log = new MemoryEventLog(executors);
-        services.put(Secrets.class, new TestSecrets(credentials));
-        events = new BuiltInEvents(services.context(), log);
+        events = new BuiltInEvents(services.context(), log, new TestSecrets(credentials));
         endpoints = new PeerEndpoints(services.context(), executors);
         api = new RestApi(services.context(), section, reader(folder, credentials), endpoints);
         services.put(EventLog.class, log);
