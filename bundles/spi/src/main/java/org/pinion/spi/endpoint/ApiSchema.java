@@ -54,6 +54,21 @@ public record ApiSchema(String name, Map<String, Object> keywords) {
             throw new IllegalArgumentException("a schema's name must consist of letters and digits: " + name);
         }
         keywords = Collections.unmodifiableMap(new LinkedHashMap<>(keywords));
+        keywords.forEach(ApiSchema::checkValue);
+    }
+
+    /** A value without a JSON form would break the OpenAPI document for all endpoints. */
+    private static void checkValue(String keyword, Object value) {
+        if (value instanceof List<?> list) {
+            list.forEach(item -> checkValue(keyword, item));
+        } else if (value instanceof Map<?, ?> map) {
+            map.values().forEach(item -> checkValue(keyword, item));
+        } else if (!(value instanceof String
+                || value instanceof Number
+                || value instanceof Boolean
+                || value instanceof ApiSchema)) {
+            throw new IllegalArgumentException("the schema keyword " + keyword + " is not a JSON value: " + value);
+        }
     }
 
     private static ApiSchema ofType(String type) {

@@ -33,6 +33,9 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.Route;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes the {@link EndpointProvider}s of all bundles to {@link PeerEndpoints}, with the routes of the APIs that share an address
@@ -44,6 +47,8 @@ import org.pinion.spi.http.HttpApi;
         immediate = true,
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class EndpointWhiteboard {
+    private static final Logger LOG = LoggerFactory.getLogger(RestApi.PID);
+
     private final PeerEndpoints endpoints;
     private final AtomicInteger providers = new AtomicInteger();
     private final AtomicLong apiChanges = new AtomicLong();
@@ -113,12 +118,21 @@ public final class EndpointWhiteboard {
         all.stream()
                 .filter(RestApi.class::isInstance)
                 .forEach(api -> addresses.addAll(api.settings().listen()));
-        return all.stream()
-                .filter(api -> !(api instanceof RestApi || api instanceof Legacy))
-                .filter(api -> !Collections.disjoint(addresses, api.settings().listen()))
-                .flatMap(api -> api.routes().stream()
-                        .map(route ->
-                                new EndpointTable.ForeignRoute(api.name(), route.name(), route.method(), route.path())))
-                .toList();
+        List<EndpointTable.ForeignRoute> routes = new ArrayList<>();
+        for (HttpApi api : all) {
+            try {
+                if (!(api instanceof RestApi || api instanceof Legacy)
+                        && !Collections.disjoint(addresses, api.settings().listen())) {
+                    for (Route route : api.routes()) {
+                        routes.add(
+                                new EndpointTable.ForeignRoute(api.name(), route.name(), route.method(), route.path()));
+                    }
+                }
+            } catch (RuntimeException | LinkageError e) {
+                // The server cannot serve this API either, and reports that.
+                LOG.debug("cannot read the routes of {}", api.getClass().getName(), e);
+            }
+        }
+        return routes;
     }
 }

@@ -33,7 +33,7 @@ final class InProcessExchange extends ForwardingExchange {
     private final Exchange caller;
     private final List<Runnable> head = new ArrayList<>();
     private boolean hasErrorTrailer;
-    private volatile boolean stopped;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     InProcessExchange(Exchange caller, Map<String, String> variables) {
         super(caller, variables, caller.request().headers());
@@ -66,9 +66,15 @@ final class InProcessExchange extends ForwardingExchange {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Fails the following writes, which ends a handler that is streaming. */
+    /** Ends a handler that waits, and fails the following writes of one that is streaming. */
     void stop() {
-        stopped = true;
+        stopped.complete(null);
+    }
+
+    @Override
+    public void onStop(Runnable task) {
+        stopped.thenRun(task);
+        caller.onStop(this::stop);
     }
 
     private void sendHead() {
@@ -103,7 +109,7 @@ final class InProcessExchange extends ForwardingExchange {
 
     @Override
     public CompletionStage<Void> write(ByteBuffer data) {
-        if (stopped) {
+        if (stopped.isDone()) {
             return CompletableFuture.failedFuture(new ClusterException(ErrorCode.UNAVAILABLE, "restapi is stopping"));
         }
         sendHead();

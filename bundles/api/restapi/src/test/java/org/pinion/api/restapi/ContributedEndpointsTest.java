@@ -38,6 +38,10 @@ import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.Route;
 
 @Timeout(60)
 class ContributedEndpointsTest {
@@ -176,6 +180,25 @@ class ContributedEndpointsTest {
         api.endpoints.remove(first);
         assertThat(get("/waves")).isEqualTo("200 1");
         assertThat(api.endpoints.problems()).isEmpty();
+    }
+
+    @Test
+    void anEndpointCannotHideARouteOfAnotherApiOnTheSameAddress() throws IOException {
+        Route page = new Route("Page", "GET", "/greetings/{path...}", Replies::empty);
+        HttpApi guest = new Guest("webui", api.api.settings(), List.of(page));
+        api.endpoints.reserve(EndpointWhiteboard.sharedRoutes(List.of(api.api, guest)));
+
+        contribute(GREET);
+
+        assertThat(get("/greetings/x")).startsWith("404");
+        assertThat(api.endpoints.problems().get(0).text()).contains("Greet", "Page", "webui");
+    }
+
+    private record Guest(String name, HttpSettings settings, List<Route> routes) implements HttpApi {
+        @Override
+        public void fail(Exchange exchange, int status, String message) {
+            exchange.status(status);
+        }
     }
 
     @Test

@@ -95,6 +95,22 @@ class InProcessCallsTest {
     }
 
     @Test
+    void aWaitingCallEndsWithTheBundle() {
+        endpoints.add(() -> List.of(Endpoint.get("Wait", "/wait", "").raw(exchange -> {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            exchange.onStop(() -> ended.complete(null));
+            return ended;
+        })));
+        CompletableFuture<Void> call =
+                endpoints.dispatch(new MemoryExchange("GET", "/wait")).toCompletableFuture();
+        assertThat(call).isNotDone();
+
+        endpoints.close();
+
+        assertThat(call).isCompleted();
+    }
+
+    @Test
     void theShellGetsTheFollowerTemplate() {
         services.put(
                 FollowerTemplates.class,
