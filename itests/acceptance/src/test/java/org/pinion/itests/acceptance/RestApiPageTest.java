@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,13 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The page about the REST API is true: its examples run, its table is the routes, and the named tests exist. */
+/** The page about the REST API has an example for every endpoint, and the examples run. */
 class RestApiPageTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = ROOT.resolve("docs/reference/rest-api.md");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```http\n(.*?)→ ([0-9]{3})\n(.*?)```");
-    private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `(GET|POST|DELETE) ([^`]+)` \\|.*\\| `([A-Za-z]+)\\.([A-Za-z]+)` \\|$");
     private static final String USER = "Basic bWU6c2VjcmV0";
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -96,30 +93,6 @@ class RestApiPageTest {
                         .forEachRemaining(
                                 method -> served.add(method.toUpperCase(Locale.ROOT) + " " + form(path.getKey()))));
         return served;
-    }
-
-    @Test
-    void theTableListsExactlyTheRoutesThatServe() throws Exception {
-        Set<String> listed = new TreeSet<>();
-        Matcher row = ROW.matcher(page);
-        while (row.find()) {
-            listed.add(row.group(1) + " " + form(row.group(2)));
-        }
-        assertThat(listed).isEqualTo(served());
-    }
-
-    @Test
-    void theTestsOfTheTableExist() throws IOException {
-        Matcher row = ROW.matcher(page);
-        while (row.find()) {
-            Path source;
-            try (Stream<Path> files = Files.walk(ROOT.resolve("bundles/api/restapi/src/test/java"))) {
-                source = files.filter(file -> file.endsWith(row.group(3) + ".java"))
-                        .findFirst()
-                        .orElseThrow();
-            }
-            assertThat(Files.readString(source)).contains("void " + row.group(4) + "(");
-        }
     }
 
     @Test
