@@ -124,11 +124,11 @@ final class BrokenBundles {
 
     private String reason(Bundle bundle) {
         if (bundle.getState() == Bundle.RESOLVED) {
-            return "its bundle was stopped by an error when it started: the log has it";
+            return "its bundle failed to start: see the error in the log";
         }
         List<String> unmet = unmet(bundle);
         return unmet.isEmpty()
-                ? "its bundle does not resolve: bundle:diag " + bundle.getBundleId() + " tells why"
+                ? "its bundle does not resolve: bundle:diag " + bundle.getBundleId() + " shows why"
                 : "its bundle does not resolve: it needs " + String.join(", ", unmet);
     }
 

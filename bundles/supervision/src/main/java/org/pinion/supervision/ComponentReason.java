@@ -31,7 +31,7 @@ final class ComponentReason {
     static String of(ComponentConfigurationDTO configuration) {
         return switch (configuration.state) {
             case ComponentConfigurationDTO.ACTIVE -> "";
-            case ComponentConfigurationDTO.SATISFIED -> "made when it is first used";
+            case ComponentConfigurationDTO.SATISFIED -> "created on first use";
             case ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION -> noSection(configuration.description);
             case ComponentConfigurationDTO.FAILED_ACTIVATION ->
                 "activation failed: " + shortened(cause(configuration.failure));

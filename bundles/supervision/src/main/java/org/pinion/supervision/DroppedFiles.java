@@ -108,7 +108,7 @@ final class DroppedFiles {
             return "it is a folder: put the jar itself into deploy/";
         }
         if (!file.toString().endsWith(".jar")) {
-            return "only names that end in .jar are taken";
+            return "only files whose names end in .jar are installed";
         }
         try (JarFile jar = new JarFile(file.toFile())) {
             Manifest manifest = jar.getManifest();
@@ -116,9 +116,9 @@ final class DroppedFiles {
                     manifest != null && manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) != null;
             return bundle
                     ? "it could not be installed: the log has the reason"
-                    : "it is a jar and no bundle: its manifest has no Bundle-SymbolicName";
+                    : "it is a jar but not a bundle: its manifest has no Bundle-SymbolicName";
         } catch (IOException e) {
-            return "it is no jar, or half of one (" + e.getMessage() + "): copy it again";
+            return "it is not a jar, or is incomplete (" + e.getMessage() + "): copy it again";
         }
     }
 }

@@ -22,7 +22,7 @@ final class Events {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.supervision");
 
     void withoutBundle(Collection<String> sections) {
-        LOG.info("no bundle is installed for these sections, they stay off: {}", String.join(", ", sections));
+        LOG.info("no bundle is installed for these sections, so they are inactive: {}", String.join(", ", sections));
     }
 
     void waiting(Collection<String> components) {
@@ -34,7 +34,7 @@ final class Events {
     }
 
     void failedLater(String component, String reason) {
-        LOG.warn("component {} failed to start, the peer goes on without it: {}", component, reason);
+        LOG.warn("component {} failed to start; the peer continues without it: {}", component, reason);
     }
 
     void ready() {
@@ -50,7 +50,7 @@ final class Events {
     }
 
     void notTold(String state, Exception reason) {
-        LOG.warn("systemd was not told {}: {}", state, reason.getMessage());
+        LOG.warn("cannot notify systemd of {}: {}", state, reason.getMessage());
     }
 
     void notStopped(Exception reason) {

@@ -70,7 +70,7 @@ class DroppedFilesTest {
         Files.createDirectory(deploy.resolve("target"));
 
         assertThat(reason("plain.jar")).contains("no Bundle-SymbolicName");
-        assertThat(reason("half.jar")).contains("half of one");
+        assertThat(reason("half.jar")).contains("is incomplete");
         assertThat(reason("page.jar")).contains("no jar");
         assertThat(reason("notes.txt")).contains("end in .jar");
         assertThat(reason("target")).contains("folder");

@@ -24,7 +24,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 @FunctionalInterface
 public interface History {
     /**
-     * Leaves away what this peer does not need any more; pins do not change. Fails with {@code FORBIDDEN} when other peers
+     * Prunes the history that is no longer needed; pins do not change. Fails with {@code FORBIDDEN} when other peers
      * may need it, with {@code UNAVAILABLE} when it is under way already or there is no datastore.
      *
      * @param dryRun only tell what would go, and who may need it

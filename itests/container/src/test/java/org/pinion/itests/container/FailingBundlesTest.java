@@ -197,9 +197,9 @@ class FailingBundlesTest {
         Await.until(
                 "the log names it",
                 Duration.ofSeconds(30),
-                () -> peer.peer().log().contains(page + " is not started: it is no jar") ? "" : "not yet",
+                () -> peer.peer().log().contains(page + " is not started: it is not a jar") ? "" : "not yet",
                 peer.peer()::log);
-        assertThat(peer.shell("cluster:components")).containsPattern("page\\.jar +failed .*it is no jar");
+        assertThat(peer.shell("cluster:components")).containsPattern("page\\.jar +failed .*it is not a jar");
         Files.delete(page);
     }
 

@@ -28,7 +28,7 @@ public final class CompletionCommand {
     String script(CommandLine program) {
         if (!shell.equals("bash") && !shell.equals("zsh")) {
             throw new CommandLine.ParameterException(
-                    program.getSubcommands().get("completion"), "no completion for \"" + shell + "\": say bash or zsh");
+                    program.getSubcommands().get("completion"), "no completion for \"" + shell + "\": use bash or zsh");
         }
         return AutoComplete.bash(program.getCommandName(), program);
     }

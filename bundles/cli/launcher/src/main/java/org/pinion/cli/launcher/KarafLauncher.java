@@ -169,7 +169,7 @@ final class KarafLauncher {
         try {
             folder.booted();
         } catch (IOException e) {
-            System.err.println("the next start will be a slow one: " + e);
+            System.err.println("the next start will be slower: " + e);
         }
         if (Training.isOn()) {
             Runnable training = () -> {

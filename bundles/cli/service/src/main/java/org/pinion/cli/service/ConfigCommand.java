@@ -48,20 +48,20 @@ final class ConfigCommand {
     /** Prints what counts. */
     @Command(
             name = "show",
-            header = "Prints the values of service.json, or with --effective all that count",
+            header = "Prints the values of service.json, or with --effective all values in effect",
             description = {
-                "With --effective, one line for each key of every section that a start uses: key, value, and where the",
-                "value comes from: default, a variable of the environment, a file, or an address. Secrets are ***."
+                "With --effective, prints each key of every active section with its value and source: the default,",
+                "an environment variable, a file or a URL. Secrets are shown as ***."
             })
     static final class Show implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
         private ConfigCommand parent;
 
-        @Option(names = "--effective", description = "defaults and the environment, too")
+        @Option(names = "--effective", description = "include defaults and environment variables")
         private boolean effective;
 
-        @Parameters(paramLabel = "[section]", arity = "0..*", description = "only keys that begin so")
+        @Parameters(paramLabel = "[section]", arity = "0..*", description = "only keys with this prefix")
         private List<String> sections = List.of();
 
         @Override
@@ -82,12 +82,11 @@ final class ConfigCommand {
     /** Reads all files as the daemon would. */
     @Command(
             name = "check",
-            header = "Reads service.json, identity.json and the environment as the daemon would",
+            header = "Validates service.json, identity.json and the environment as the daemon would",
             description = {
-                "Prints every fault, also addresses that cannot be listened on, and what is accepted but has no"
-                        + " effect.",
+                "Prints every error, including unavailable listen addresses, and settings that have no effect.",
                 "Warns of listeners that accept writes without authentication.",
-                "Exits with 1 if there are faults."
+                "Exits with 1 if there are errors."
             })
     static final class Check implements Callable<Integer> {
         @ParentCommand

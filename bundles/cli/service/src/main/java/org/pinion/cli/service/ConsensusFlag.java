@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 /** The flag of version 0.11 that names the consensus: accepted when it agrees with service.json, or picks among its sections. */
 final class ConsensusFlag {
-    @Option(names = "--consensus", description = "crdt or raft, where service.json has both")
+    @Option(names = "--consensus", description = "select crdt or raft if service.json has both")
     private String name = "";
 
     /** As framework properties of a daemon. */

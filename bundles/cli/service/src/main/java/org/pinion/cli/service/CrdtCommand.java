@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
 /** Commands on the DAG of a crdt peer that does not run. */
 @Command(
         name = "crdt",
-        header = "Looks at and marks the DAG of a crdt peer",
+        header = "Inspects and marks the DAG of a CRDT peer",
         subcommands = {
             CrdtCommand.Info.class,
             CrdtCommand.Dot.class,
@@ -82,8 +82,8 @@ final class CrdtCommand {
     /** Prints the heads. */
     @Command(
             name = "info",
-            header = "Prints heads and height of the DAG",
-            description = "Dirty means that nodes are missing, or may be: they are fetched while the peer runs.")
+            header = "Prints the heads and the height of the DAG",
+            description = "A dirty DAG may have missing nodes, which the running peer fetches.")
     static final class Info extends OnDag {
         @Override
         void run(OfflineDag dag, Datastore store) {
@@ -114,7 +114,7 @@ final class CrdtCommand {
     }
 
     /** Lets the next start look for missing nodes. */
-    @Command(name = "mark-dirty", header = "Marks the DAG: the next start looks for missing nodes and fetches them")
+    @Command(name = "mark-dirty", header = "Marks the DAG as dirty, so that the next start fetches missing nodes")
     static final class MarkDirty extends OnDag {
         @Override
         void run(OfflineDag dag, Datastore store) {
@@ -123,7 +123,7 @@ final class CrdtCommand {
     }
 
     /** Takes the mark back. */
-    @Command(name = "mark-clean", header = "Takes the mark back: nodes that are missing are not looked for any more")
+    @Command(name = "mark-clean", header = "Marks the DAG as clean, which stops the search for missing nodes")
     static final class MarkClean extends OnDag {
         @Override
         void run(OfflineDag dag, Datastore store) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
         name = "daemon",
         header = "Runs the IPFS Cluster peer",
         description = {
-            "Checks the configuration and starts the peer. Nothing listens before all of it is fine.",
+            "Validates the whole configuration before it opens any listener, then starts the peer.",
             "",
             "--bootstrap joins other peers at their addresses, which end in /p2p/PEERID. With crdt, these peers are",
             "trusted for this run unless --no-trust is given."
@@ -46,7 +46,7 @@ final class DaemonCommand implements Callable<Integer> {
 
     @Option(
             names = {"--upgrade", "-u"},
-            description = "accepted for old deployments, without effect")
+            description = "accepted for compatibility; has no effect")
     @SuppressWarnings("UnusedVariable")
     private boolean upgrade;
 
@@ -73,7 +73,7 @@ final class DaemonCommand implements Callable<Integer> {
     @Option(names = "--no-trust", description = "do not trust the bootstrap peers (crdt)")
     private boolean noTrust;
 
-    @Option(names = "--consensus", description = "crdt or raft, where service.json has both")
+    @Option(names = "--consensus", description = "select crdt or raft if service.json has both")
     private @Nullable String consensus;
 
     @Option(names = "--pintracker", hidden = true, description = "stateless or map")

@@ -41,11 +41,11 @@ import picocli.CommandLine.ParentCommand;
         name = "init",
         header = "Creates a configuration and an identity",
         description = {
-            "Writes service.json with the defaults and CLUSTER_* variables of the environment, identity.json with a",
-            "new key unless there is one, and an empty peerstore. With a web address, service.json only says that",
-            "the configuration is fetched from there at every start.",
+            "Writes service.json from the defaults and the CLUSTER_* environment variables, identity.json with a",
+            "new key unless it exists, and an empty peerstore. Given a URL, service.json contains only that URL,",
+            "and the configuration is fetched from it at every start.",
             "",
-            "The secret is made up, unless CLUSTER_SECRET is set or --custom-secret asks for it."
+            "The cluster secret is generated unless CLUSTER_SECRET is set or --custom-secret prompts for it."
         })
 final class InitCommand implements Callable<Integer> {
     private static final String SECRET = "CLUSTER_SECRET";
@@ -66,7 +66,7 @@ final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--ipfs",
             defaultValue = "kubo",
-            description = "kubo: an IPFS node over its API; embedded: an IPFS node in the peer itself")
+            description = "kubo: use a Kubo daemon over its RPC API; embedded: run an IPFS node in the peer")
     private String ipfs = "kubo";
 
     @Option(
@@ -74,12 +74,12 @@ final class InitCommand implements Callable<Integer> {
             description = "prompt for the secret")
     private boolean customSecret;
 
-    @Option(names = "--peers", description = "addresses of other peers, separated by commas: for peerstore and trust")
+    @Option(names = "--peers", description = "comma-separated peer addresses for the peerstore and trusted_peers")
     private @Nullable String peers;
 
     @Option(
             names = {"--force", "-f"},
-            description = "overwrite existing files without a question; copies are kept")
+            description = "overwrite existing files without confirmation; backups are kept")
     private boolean force;
 
     @Option(names = "--randomports", description = "choose free ports for all listeners")

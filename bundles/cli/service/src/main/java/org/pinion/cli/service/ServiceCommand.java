@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs and manages a cluster peer: one of many that keep a shared set of pins on their IPFS nodes.",
             "",
-            "The first time, make a configuration with",
+            "Before the first start, create a configuration with",
             "",
             "   $ ipfs-cluster-service init",
             "",
@@ -51,7 +51,7 @@ final class ServiceCommand {
 
     @Option(
             names = {"--force", "-f"},
-            description = "accepted; init and state have a --force of their own")
+            description = "accepted for compatibility; init and state have their own --force")
     boolean force;
 
     @Option(

@@ -37,16 +37,16 @@ import picocli.CommandLine.ParentCommand;
         name = "shell",
         header = "Opens the shell of the running peer, or runs commands in it",
         description = {
-            "On a terminal: line editing, history, completion; ctrl-C ends a command, ctrl-D leaves.",
-            "Elsewhere the lines of standard input are run, up to the first that fails. Exit status: 0 fine,",
+            "On a terminal it has line editing, history and completion; Ctrl-C cancels a command, Ctrl-D exits.",
+            "Otherwise it runs the lines of standard input until one fails. Exit status: 0 success,",
             "1 a command failed, 2 wrong usage or unknown command.",
             "",
             "   $ ipfs-cluster-service shell",
             "   $ ipfs-cluster-service shell -c \"cluster:status --filter error\"",
             "   $ ipfs-cluster-service shell cluster:components",
             "",
-            "It goes over pinion/shell.sock in the peer's folder with the key in pinion/shell.key, which only the",
-            "owner may read; no port listens. cluster:help lists the commands, --help behind one explains it."
+            "It connects to pinion/shell.sock in the peer's folder with the key in pinion/shell.key, which only the",
+            "owner may read; no port is opened. cluster:help lists the commands, and COMMAND --help explains one."
         })
 final class ShellCommand implements Callable<Integer> {
     private static final int BYTE_ORDER_MARK = 0xfeff;
@@ -61,7 +61,7 @@ final class ShellCommand implements Callable<Integer> {
             description = "run this line of commands")
     private @Nullable String line;
 
-    @Option(names = "--complete", description = "print what the last word of this line could become")
+    @Option(names = "--complete", description = "print the completions of the last word of this line")
     private @Nullable String complete;
 
     @Parameters(arity = "0..*", paramLabel = "[command]")

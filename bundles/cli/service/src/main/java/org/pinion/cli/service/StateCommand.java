@@ -151,8 +151,8 @@ final class StateCommand {
     /** Replaces the pin set. */
     @Command(
             name = "import",
-            header = "Replaces the pinset by that of a file or of standard input",
-            description = "Reads what export wrote. A bad line changes nothing.")
+            header = "Replaces the pinset with the pins in a file or on standard input",
+            description = "Reads the output of export. Without --partial, an invalid line changes nothing.")
     static final class Import implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -163,25 +163,25 @@ final class StateCommand {
 
         @Option(
                 names = {"--force", "-f"},
-                description = "do not ask")
+                description = "do not ask for confirmation")
         private boolean force;
 
         @Option(
                 names = {"--replication-min", "--rmin"},
-                description = "replication factor of every pin, in place of the file's")
+                description = "override the minimum replication factor of every pin")
         private int min;
 
         @Option(
                 names = {"--replication-max", "--rmax"},
-                description = "the same for the upper one")
+                description = "override the maximum replication factor of every pin")
         private int max;
 
         @Option(
                 names = {"--allocations", "--allocs"},
-                description = "ids of the peers that get every pin, separated by commas")
+                description = "allocate every pin to these peer IDs, separated by commas")
         private String allocations = "";
 
-        @Option(names = "--partial", description = "leave out lines that are no pins, and tell them")
+        @Option(names = "--partial", description = "skip and report lines that are not valid pins")
         private boolean partial;
 
         @Parameters(paramLabel = "[FILE]", arity = "0..*")
@@ -246,7 +246,7 @@ final class StateCommand {
     @Command(
             name = "cleanup",
             header = "Removes the pinset and all consensus data",
-            description = "Configuration, identity, peerstore and the pins of the IPFS node stay.")
+            description = "Keeps the configuration, the identity, the peerstore and the pins of the IPFS node.")
     static final class Cleanup implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -257,7 +257,7 @@ final class StateCommand {
 
         @Option(
                 names = {"--force", "-f"},
-                description = "do not ask")
+                description = "do not ask for confirmation")
         private boolean force;
 
         @Override

@@ -36,13 +36,13 @@ import picocli.CommandLine.ParentCommand;
 /** Looks through what a stopped peer stores. */
 @Command(
         name = "verify",
-        header = "Checks datastore, DAG and indexes, and repairs what can be made again",
+        header = "Checks the datastore, the DAG and the indexes, and rebuilds derived data",
         description = {
             "Reads every row, compares pins, indexes, elements and nodes, and prints a line for each. Indexes,"
                     + " elements and",
-            "heads are made again; nodes that are missing or damaged are fetched from other peers after the next"
+            "heads are rebuilt. Nodes that are missing or damaged are fetched from other peers after the next"
                     + " start.",
-            "Exits with 1 if something is left."
+            "Exits with 1 if damage remains."
         })
 final class VerifyCommand implements Callable<Integer> {
     @ParentCommand
@@ -52,7 +52,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private ConsensusFlag consensus = new ConsensusFlag();
 
-    @Option(names = "--dry-run", description = "only look")
+    @Option(names = "--dry-run", description = "check without repairing")
     private boolean dryRun;
 
     @Option(

@@ -79,7 +79,7 @@ class MainTest {
         assertThat(run("completion", "bash")).isZero();
         assertThat(out()).contains("ipfs-cluster-service").contains("--custom-secret");
         assertThat(run("completion", "fish")).isEqualTo(1);
-        assertThat(out()).contains("no completion for \"fish\": say bash or zsh");
+        assertThat(out()).contains("no completion for \"fish\": use bash or zsh");
     }
 
     @Test

@@ -113,7 +113,7 @@ final class BlockCalls {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new ClusterException(
-                        ErrorCode.UNAVAILABLE, "block/put was stopped: this peer is closing or was reconfigured", e);
+                        ErrorCode.UNAVAILABLE, "block/put was cancelled: the peer is stopping or reconfigured", e);
             }
         }
     }
@@ -189,7 +189,7 @@ final class BlockCalls {
         try {
             answers.execute(reading);
         } catch (RejectedExecutionException busy) {
-            LOG.debug("the answer is read at once: {}", busy.getMessage());
+            LOG.debug("reading the response inline: {}", busy.getMessage());
             reading.run();
         }
     }
@@ -253,7 +253,7 @@ final class BlockCalls {
             }
             return bytes;
         } catch (IOException e) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, command + " was broken off: " + e.getMessage(), e);
+            throw new ClusterException(ErrorCode.UNAVAILABLE, command + " was interrupted: " + e.getMessage(), e);
         }
     }
 }

@@ -81,7 +81,7 @@ final class Garbage implements Cursor<Removed> {
             return text.isEmpty() ? null : Cid.parse(text);
         } catch (IllegalArgumentException e) {
             throw new ClusterException(
-                    ErrorCode.INTERNAL, "the IPFS node removed what is no CID: " + text + ": " + e.getMessage(), e);
+                    ErrorCode.INTERNAL, "the IPFS node removed an invalid CID: " + text + ": " + e.getMessage(), e);
         }
     }
 

@@ -118,14 +118,14 @@ final class Gate {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, command + " was stopped: this peer is closing or was reconfigured", e);
+                    ErrorCode.UNAVAILABLE, command + " was cancelled: the peer is stopping or reconfigured", e);
         }
     }
 
     private synchronized UnreachableException away(String command) {
-        return new UnreachableException("the IPFS node at " + node + " is away, " + failures
-                + " calls failed one after another, the last with: " + lastFailure + "; " + command
-                + " waited in vain for its turn");
+        return new UnreachableException("the IPFS node at " + node + " is unreachable: " + failures
+                + " consecutive requests failed, the last with: " + lastFailure + "; " + command
+                + " timed out waiting to be sent");
     }
 
     /** The node said something. */
@@ -135,7 +135,7 @@ final class Gate {
             if (failures == 0) {
                 return;
             }
-            LOG.info("the IPFS node at {} answers again after {} failed calls", node, failures);
+            LOG.info("the IPFS node at {} is reachable again after {} failed requests", node, failures);
             failures = 0;
             release(holder);
             free = new ArrayList<>(waiting);

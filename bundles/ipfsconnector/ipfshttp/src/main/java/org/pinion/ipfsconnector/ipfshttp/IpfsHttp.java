@@ -75,7 +75,7 @@ import org.pinion.spi.tls.SystemTrust;
 public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, IpfsRepo, IpfsSwarm, FigureSource {
     static final String PID = "org.pinion.ipfsconnector.ipfshttp";
 
-    private static final String BUSY = "too many calls of the IPFS node at once";
+    private static final String BUSY = "too many concurrent requests to the IPFS node";
 
     private static final int PIN_THREADS = 64;
     private static final int WAITING_PINS = 100_000;

@@ -330,7 +330,7 @@ final class KuboRpc implements AutoCloseable {
                 Map<String, Object> object = error.next();
                 message = object == null ? "" : Json.text(object, "Message");
             } catch (IOException noJson) {
-                LOG.debug("the answer to {} is not JSON: {}", command, noJson.getMessage());
+                LOG.debug("the response to {} is not JSON: {}", command, noJson.getMessage());
             }
             if (!message.isEmpty()) {
                 return new KuboException(
@@ -356,8 +356,8 @@ final class KuboRpc implements AutoCloseable {
             if (cause instanceof Json.BadAnswerException) {
                 return new ClusterException(
                         ErrorCode.INTERNAL,
-                        "the IPFS node at " + endpoint + " answered " + command + " with something that cannot be"
-                                + " understood: " + cause.getMessage(),
+                        "the IPFS node at " + endpoint + " answered " + command + " with a response that cannot be"
+                                + " parsed: " + cause.getMessage(),
                         cause);
             }
             if (cause instanceof TimeoutException) {
@@ -379,7 +379,7 @@ final class KuboRpc implements AutoCloseable {
                         cause);
             }
             return new UnreachableException(
-                    "the IPFS node at " + endpoint + " broke off " + command + ": " + what, cause);
+                    "the IPFS node at " + endpoint + " aborted " + command + ": " + what, cause);
         }
 
         private static boolean connects(Throwable cause) {
@@ -399,19 +399,19 @@ final class KuboRpc implements AutoCloseable {
 
         private ClusterException interrupted(InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new ClusterException(ErrorCode.UNAVAILABLE, command + " was stopped: this peer is closing", e);
+            return new ClusterException(ErrorCode.UNAVAILABLE, command + " was cancelled: the peer is stopping", e);
         }
 
         @Override
         public void close() {
             gate.leave(turn);
             if (!complete) {
-                request.abort(new IOException("the answer is not wanted any more"));
+                request.abort(new IOException("the response is no longer needed"));
             }
             try {
                 answer.close();
             } catch (IOException e) {
-                LOG.debug("closing the answer to {}: {}", command, e.toString());
+                LOG.debug("closing the response to {}: {}", command, e.toString());
             }
         }
     }

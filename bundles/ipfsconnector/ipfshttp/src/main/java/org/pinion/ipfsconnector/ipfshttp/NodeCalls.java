@@ -66,7 +66,7 @@ final class NodeCalls {
             try {
                 addresses.add(Multiaddr.parse(String.valueOf(address)));
             } catch (IllegalArgumentException e) {
-                LOG.debug("an address of the IPFS node is left out: {}", e.getMessage());
+                LOG.debug("ignoring an address of the IPFS node: {}", e.getMessage());
             }
         }
         return new IpfsId(peer(Json.text(answer, "ID")), addresses, "");
@@ -81,7 +81,7 @@ final class NodeCalls {
         Matcher version = VERSION.matcher(agent);
         if (version.find() && Integer.parseInt(version.group(1)) < OLDEST) {
             LOG.warn(
-                    "the IPFS node is {}: it knows no block/put with cid-codec, so nothing can be added to it; use Kubo"
+                    "the IPFS node is {}: its block/put lacks cid-codec, so content cannot be added to it; use Kubo"
                             + " 0.{} or later",
                     agent,
                     OLDEST);
@@ -110,7 +110,7 @@ final class NodeCalls {
             return PeerId.parse(text);
         } catch (IllegalArgumentException e) {
             throw new ClusterException(
-                    ErrorCode.INTERNAL, "the IPFS node gave a peer id that cannot be understood: " + text, e);
+                    ErrorCode.INTERNAL, "the IPFS node returned a peer ID that cannot be parsed: " + text, e);
         }
     }
 

@@ -106,7 +106,7 @@ final class PinCalls {
         if (!pinned) {
             throw new ClusterException(
                     ErrorCode.INTERNAL,
-                    "pinning " + cid + ": the IPFS node ended its answer without saying that it is pinned");
+                    "pinning " + cid + ": the IPFS node ended its response without confirming the pin");
         }
     }
 
@@ -129,7 +129,7 @@ final class PinCalls {
     private static void endWith(CompletableFuture<Void> result, KuboRpc.Call call, Cid cid) {
         result.whenComplete((none, failure) -> {
             if (result.isCancelled()) {
-                call.abort(new ClusterException(ErrorCode.UNAVAILABLE, "pinning " + cid + " was called off"));
+                call.abort(new ClusterException(ErrorCode.UNAVAILABLE, "pinning " + cid + " was cancelled"));
             }
         });
     }
@@ -236,7 +236,7 @@ final class PinCalls {
                 } catch (IllegalArgumentException e) {
                     if (!warned) {
                         warned = true;
-                        LOG.warn("the IPFS node lists pins that cannot be understood, the first of them: {}", row);
+                        LOG.warn("the IPFS node lists pins that cannot be parsed; the first is: {}", row);
                     }
                 }
             }
@@ -254,7 +254,7 @@ final class PinCalls {
                     limit,
                     () -> new ClusterException(
                             ErrorCode.TIMEOUT,
-                            "the IPFS node's list of " + type + " pins did not go on for " + GoDuration.format(limit)
+                            "the IPFS node's list of " + type + " pins made no progress for " + GoDuration.format(limit)
                                     + " (ipfs_request_timeout)"));
             return open;
         }

@@ -142,7 +142,7 @@ class BadNodeTest {
         assertThatThrownBy(() -> ipfs.unpin(Cid.parse(CID)).join())
                 .cause()
                 .isInstanceOf(UnreachableException.class)
-                .hasMessageContaining("broke off pin/rm");
+                .hasMessageContaining("aborted pin/rm");
         assertThat(Collections.frequency(kubo.commands(), "pin/rm?arg=" + CID)).isEqualTo(1);
     }
 
@@ -158,9 +158,9 @@ class BadNodeTest {
     void nodeThatDiesWhileItPinsIsAFailure() {
         kubo.error(LS, "path '" + CID + "' is not pinned");
         kubo.on(ADD, Answer.broken("{\"Progress\":1}"));
-        assertThatThrownBy(() -> pin().join()).cause().hasMessageContaining("broke off pin/add?arg=" + CID);
+        assertThatThrownBy(() -> pin().join()).cause().hasMessageContaining("aborted pin/add?arg=" + CID);
         kubo.on(ADD, "{\"Progress\":1}");
-        assertThatThrownBy(() -> pin().join()).cause().hasMessageContaining("without saying that it is pinned");
+        assertThatThrownBy(() -> pin().join()).cause().hasMessageContaining("without confirming the pin");
         kubo.on(ADD, "{\"Pins\":[\"" + CID + "\"]}");
         pin().join();
     }
@@ -176,16 +176,16 @@ class BadNodeTest {
                     .isInstanceOfSatisfying(
                             ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL))
                     .hasMessageContaining("pin/add?arg=" + CID)
-                    .hasMessageContaining("cannot be understood");
+                    .hasMessageContaining("cannot be parsed");
         }
     }
 
     @Test
     void answersWithoutAnEndAreCutOff() {
         kubo.on(STAT, "{\"RepoSize\":\"" + "x".repeat(2 << 20) + "\"}");
-        assertThatThrownBy(() -> ipfs.stat().join()).cause().hasMessageContaining("cannot be understood");
+        assertThatThrownBy(() -> ipfs.stat().join()).cause().hasMessageContaining("cannot be parsed");
         kubo.on(STAT, "[".repeat(10_000));
-        assertThatThrownBy(() -> ipfs.stat().join()).cause().hasMessageContaining("cannot be understood");
+        assertThatThrownBy(() -> ipfs.stat().join()).cause().hasMessageContaining("cannot be parsed");
         String text = "\"" + "x".repeat(1 << 19) + "\",";
         kubo.on("swarm/peers", "{\"Peers\":[" + text.repeat(40));
         assertThatThrownBy(() -> ipfs.swarmPeers().join()).cause().hasMessageContaining("bytes in one JSON object");

@@ -64,8 +64,8 @@ class GateTest {
         gate.failed(first, "no route");
         assertThatThrownBy(() -> gate.enter("pin/ls", Duration.ofMillis(1)))
                 .isInstanceOf(UnreachableException.class)
-                .hasMessage("the IPFS node at 10.0.0.1:5001 is away, 12 calls failed one after another, the last with:"
-                        + " no route; pin/ls waited in vain for its turn");
+                .hasMessage("the IPFS node at 10.0.0.1:5001 is unreachable: 12 consecutive requests failed, the last"
+                        + " with: no route; pin/ls timed out waiting to be sent");
         timers.remove().run();
         gate.enter("id", Duration.ofSeconds(10));
     }
