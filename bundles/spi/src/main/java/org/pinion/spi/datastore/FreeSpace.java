@@ -105,10 +105,10 @@ public final class FreeSpace {
             throw new ClusterException(
                     ErrorCode.STORAGE,
                     "disk full: " + Math.max(free, 0) + " bytes are free for " + folder + ", " + leave
-                            + " are kept back; "
+                            + " are reserved; "
                             + (canBeEmptied
-                                    ? "make room and try again"
-                                    : "the last of them are for the store itself: remove other files from this disk,"
+                                    ? "free some space and retry"
+                                    : "the rest is for the store itself: remove other files from this disk,"
                                             + " or enlarge it"));
         }
         untilNextLook.set(Math.max(0, Math.min(LOOK_EVERY_BYTES, free - room.reserve())));

@@ -32,7 +32,7 @@ final class MvFailures {
             if (String.valueOf(cause.getMessage()).contains("No space left")) {
                 return storage(
                         "disk full: nothing more can be written to " + file
-                                + "; make room, then start the datastore again",
+                                + "; free some space, then restart the datastore",
                         failure);
             }
         }

@@ -31,7 +31,7 @@ final class RocksFailures {
         Status status = failure instanceof RocksDBException engine ? engine.getStatus() : null;
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace || mentions(failure, "No space left")) {
             return storage(
-                    "disk full: nothing more can be written to " + folder + "; make room and try again", failure);
+                    "disk full: nothing more can be written to " + folder + "; free some space and retry", failure);
         }
         return storage(what + " the datastore in " + folder + " failed: " + failure.getMessage(), failure);
     }
