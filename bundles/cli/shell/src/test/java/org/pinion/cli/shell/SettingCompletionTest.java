@@ -16,6 +16,7 @@ package org.pinion.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.spi.config.LiveConfig;
@@ -40,6 +41,11 @@ class SettingCompletionTest {
         peer.put(
                 SettingsCatalog.class,
                 (name, arguments) -> name.equals("sections") ? List.of("api.gateway", CORES) : KEYS);
+    }
+
+    @AfterEach
+    void close() {
+        peer.close();
     }
 
     @Test
