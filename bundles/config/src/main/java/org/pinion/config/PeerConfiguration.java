@@ -13,7 +13,6 @@
  */
 package org.pinion.config;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Hashtable;
@@ -78,7 +77,7 @@ public final class PeerConfiguration {
 
     /** Reads the files of the folder that framework property {@code pinion.dir} names. */
     @Activate
-    public PeerConfiguration(BundleContext context, @Reference ConfigurationAdmin admin) throws IOException {
+    public PeerConfiguration(BundleContext context, @Reference ConfigurationAdmin admin) {
         this.context = context;
         parts = new Parts(context);
         String folder = context.getProperty(DaemonFlags.FOLDER);
@@ -107,8 +106,9 @@ public final class PeerConfiguration {
         PeerSecrets secrets = new PeerSecrets(identity, secret);
         first.selection().store().ifPresent(store -> events.datastore(store.factory(), store.section()));
         SectionPublisher publisher = new SectionPublisher(admin, secrets, events);
-        RunningConfig.Ends ends = new RunningConfig.Ends(publisher, this::offer, new FrameworkComponentWatch(context));
-        RunningConfig started = new RunningConfig(first, flags.afterStart(), ends, events);
+        RunningConfig.Targets targets =
+                new RunningConfig.Targets(publisher, this::offer, new FrameworkComponentWatch(context, admin));
+        RunningConfig started = new RunningConfig(first, flags.afterStart(), targets, events);
         Folder root = new Folder(loaded.folder(), PeerPaths.own(loaded.folder()));
         registrations.add(context.registerService(PeerFolder.class, root, null));
         registrations.add(context.registerService(Secrets.class, secrets, null));
@@ -119,7 +119,7 @@ public final class PeerConfiguration {
                 new SchemaCatalog(() -> started.current().loaded().schema());
         registrations.add(context.registerService(SettingsCatalog.class, catalog, null));
         registrations.add(context.registerService(
-                SynchronousConfigurationListener.class, new ConfigAdminListener(started), null));
+                SynchronousConfigurationListener.class, new ConfigAdminListener(started, publisher, events), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
         FollowerTemplates templates =
@@ -135,7 +135,7 @@ public final class PeerConfiguration {
         try {
             context.getBundle(Constants.SYSTEM_BUNDLE_ID).stop();
         } catch (BundleException e) {
-            events.broken("stopping the framework", e);
+            events.error("stopping the framework", e);
         }
     }
 

@@ -29,7 +29,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationEvent;
-import org.osgi.service.cm.SynchronousConfigurationListener;
+import org.osgi.service.cm.ConfigurationListener;
 
 /** As much of a framework and of Config Admin as this bundle touches, in one thread. */
 public final class FakeFramework {
@@ -94,8 +94,8 @@ public final class FakeFramework {
     private void tell(String pid, int type) {
         ConfigurationEvent event = new ConfigurationEvent(proxyReference(), type, null, pid);
         List.copyOf(registered).stream()
-                .filter(one -> one.service() instanceof SynchronousConfigurationListener)
-                .forEach(one -> ((SynchronousConfigurationListener) one.service()).configurationEvent(event));
+                .filter(one -> one.service() instanceof ConfigurationListener)
+                .forEach(one -> ((ConfigurationListener) one.service()).configurationEvent(event));
     }
 
     /** PIDs in the order of their changes. */
@@ -115,6 +115,8 @@ public final class FakeFramework {
             case "getBundle" -> systemBundle();
             case "getBundles" -> new Bundle[0];
             case "addBundleListener", "removeBundleListener" -> null;
+            case "getServiceReference", "getAllServiceReferences", "addServiceListener", "removeServiceListener" ->
+                null;
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }
@@ -157,21 +159,21 @@ public final class FakeFramework {
                 delete(pid);
                 yield null;
             }
-            case "updateIfDifferent" -> updateIfDifferent(pid, (Dictionary<?, ?>) arguments[0]);
+            case "update" -> {
+                replace(pid, (Dictionary<?, ?>) arguments[0]);
+                yield null;
+            }
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }
 
-    private boolean updateIfDifferent(String pid, Dictionary<?, ?> values) {
+    private void replace(String pid, Dictionary<?, ?> values) {
         Hashtable<String, Object> copy = new Hashtable<>();
         for (var names = values.keys(); names.hasMoreElements(); ) {
             Object name = names.nextElement();
             copy.put((String) name, values.get(name));
         }
-        boolean different = !copy.equals(configurations.put(pid, copy));
-        if (different) {
-            changed(pid);
-        }
-        return different;
+        configurations.put(pid, copy);
+        changed(pid);
     }
 }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** service.json as a tree that is changed in place: order, and what nobody knows, stay. Not for several threads at once. */
+/** service.json as a mutable tree that preserves the order of keys and unknown keys. Not thread-safe. */
 public final class ConfigDocument {
     private final Map<String, @Nullable Object> json;
 
@@ -27,7 +27,7 @@ public final class ConfigDocument {
         this.json = json;
     }
 
-    /** A copy; the original is never changed. */
+    /** A deep copy. */
     public static ConfigDocument copyOf(Map<String, ? extends @Nullable Object> json) {
         return new ConfigDocument(copy(json));
     }
@@ -59,7 +59,7 @@ public final class ConfigDocument {
         return value;
     }
 
-    /** The object of a section, {@code cluster} or {@code informer.disk}; null = there is none. */
+    /** The object of a section, {@code cluster} or {@code informer.disk}; null if it is absent. */
     public @Nullable Map<?, ?> section(String label) {
         int dot = label.indexOf('.');
         Object found = dot < 0 ? json.get(label) : null;
@@ -69,7 +69,7 @@ public final class ConfigDocument {
         return found instanceof Map<?, ?> map ? map : null;
     }
 
-    /** Sets a key of a section, which is made if it is missing; null takes the key away. */
+    /** Sets a key of a section, which is created if it is absent; null removes the key. */
     public void set(String label, String path, @Nullable Object value) {
         Map<String, @Nullable Object> at = json;
         for (String name : label.split("\\.", 2)) {
@@ -87,6 +87,12 @@ public final class ConfigDocument {
         }
     }
 
+    /** Adds a component's section, such as {@code api.gateway}, or replaces it. */
+    public void add(String label, Map<?, ? extends @Nullable Object> section) {
+        int dot = label.indexOf('.');
+        child(json, label.substring(0, dot)).put(label.substring(dot + 1), copy(section));
+    }
+
     /** Makes one component the only one of its type. */
     public void only(String type, String name, Map<?, ?> component) {
         Map<String, @Nullable Object> one = new LinkedHashMap<>();
@@ -94,13 +100,13 @@ public final class ConfigDocument {
         json.put(type, one);
     }
 
-    /** Takes a component away. */
+    /** Removes a component's section. */
     public void remove(String label) {
         int dot = label.indexOf('.');
         child(json, label.substring(0, dot)).remove(label.substring(dot + 1));
     }
 
-    /** Names of keys match without regard to case, as they do when the file is read. */
+    /** Names of keys are case-insensitive, as they do when the file is read. */
     private static String spelled(Map<String, ?> at, String name) {
         if (at.containsKey(name)) {
             return name;

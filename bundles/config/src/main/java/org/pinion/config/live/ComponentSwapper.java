@@ -16,8 +16,6 @@ package org.pinion.config.live;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.schema.ActiveSection;
@@ -26,149 +24,134 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
 /**
- * Puts one implementation in the place of another. The new one comes first, so that no moment is without; only a monitor has
- * to go before its successor, to which it leaves its metrics. One that does not come up goes again, and the old one stays.
+ * Replaces the implementation of a component type. The new component starts before the old one stops, except for the monitor,
+ * which hands its metrics over when it stops. If the new component does not start, the old one stays active.
  */
 final class ComponentSwapper {
-    private static final Duration COMES = Duration.ofSeconds(10);
-    private static final Duration GOES = Duration.ofSeconds(30);
-    private static final Set<String> SINGLE = Set.of("pin_tracker", "monitor", "allocator", "ipfs_connector");
-    /** Types of which two cannot be there at once. */
-    private static final Set<String> ONE_BY_ONE = Set.of("monitor");
-
-    private static final Map<String, String> INSTEAD = Map.of(
-            "consensus",
-            "consensus cannot be swapped in a running peer: save the pins with 'ipfs-cluster-service state export', make"
-                    + " the folder again with 'init --consensus <other>', bring them in with 'state import'; a bundle of"
-                    + " the same one is updated with bundle:update",
-            "datastore",
-            "the datastore cannot be swapped in a running peer: stop it, save the pins with 'ipfs-cluster-service state"
-                    + " export', make the folder again with 'init --datastore <other>', bring them in with 'state"
-                    + " import'; a bundle of the same one is updated with bundle:update");
+    private static final Duration START_LIMIT = Duration.ofSeconds(10);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+    private static final List<String> SWAPPABLE = List.of("allocator", "ipfs_connector", "monitor", "pin_tracker");
 
     private final SectionPublisher publisher;
-    private final ComponentWatch presence;
-    private final ConfigLog events;
+    private final ComponentWatch components;
+    private final ConfigLog log;
 
     /**
-     * What somebody wants.
+     * A validated swap.
      *
-     * @param type key of service.json
-     * @param name the component's key below it
-     * @param pid the component's PID
-     * @param from what runs
+     * @param type the type's key in service.json
+     * @param name the new component's key below it
+     * @param pid the new component's PID
+     * @param from the section that is active now
      */
-    record Wish(String type, String name, String pid, ActiveSection from) {}
+    record Request(String type, String name, String pid, ActiveSection from) {}
 
-    ComponentSwapper(SectionPublisher publisher, ComponentWatch presence, ConfigLog events) {
+    ComponentSwapper(SectionPublisher publisher, ComponentWatch components, ConfigLog log) {
         this.publisher = publisher;
-        this.presence = presence;
-        this.events = events;
+        this.components = components;
+        this.log = log;
     }
 
-    boolean isProvided(String pid) {
-        return presence.pids().contains(pid);
+    static boolean isSwappable(String type) {
+        return SWAPPABLE.contains(type);
     }
 
-    /** Checks that the wish can be granted. */
-    Wish wish(String wantedType, String implementation, ConfigRevision running) {
-        String type = type(wantedType);
+    /** Validates a swap; throws {@code BAD_REQUEST} with the reason. */
+    Request request(String typeName, String implementation, ConfigRevision running) {
+        String type = type(typeName);
         String name = type.equals("pin_tracker") && implementation.equals("map") ? "maptracker" : implementation;
         String pid = Schema.pid(type, name);
-        String start = "org.pinion." + type.replace("_", "") + ".";
-        if (!isProvided(pid)) {
-            List<String> there = presence.pids().stream()
-                    .filter(other -> other.startsWith(start))
-                    .map(other -> other.substring(start.length()))
+        List<String> pids = components.pids();
+        if (!pids.contains(pid)) {
+            String prefix = "org.pinion." + type.replace("_", "") + ".";
+            List<String> installed = pids.stream()
+                    .filter(other -> other.startsWith(prefix))
+                    .map(other -> other.substring(prefix.length()))
                     .toList();
-            throw bad("no bundle provides " + wantedType + " " + implementation + "; installed: "
-                    + (there.isEmpty() ? "none" : String.join(", ", there)));
+            throw invalid("no bundle provides " + typeName + " " + implementation + "; installed: "
+                    + (installed.isEmpty() ? "none" : String.join(", ", installed)));
         }
         ActiveSection from = running.selection().active().values().stream()
                 .filter(section -> section.type().equals(type))
                 .findFirst()
-                .orElseThrow(() -> bad("no " + wantedType + " runs"));
+                .orElseThrow(() -> invalid("no " + typeName + " is active"));
         if (from.pid().equals(pid)) {
-            throw bad(wantedType + ": " + implementation + " runs already");
+            throw invalid(typeName + ": " + implementation + " is already active");
         }
-        return new Wish(type, name, pid, from);
+        return new Request(type, name, pid, from);
     }
 
-    private static String type(String wanted) {
-        String plain = wanted.replace("_", "");
-        for (String type : SINGLE) {
+    private static String type(String typeName) {
+        String plain = typeName.replace("_", "");
+        for (String type : SWAPPABLE) {
             if (type.replace("_", "").equals(plain)) {
                 return type;
             }
         }
-        String instead = INSTEAD.get(plain);
-        if (instead != null) {
-            throw bad(instead);
+        if (plain.equals("consensus") || plain.equals("datastore")) {
+            throw invalid("the " + plain + " component cannot be swapped in a running peer, because its data has to be"
+                    + " migrated with 'ipfs-cluster-service state export' and 'state import'; bundle:update installs"
+                    + " a new version of the same component");
         }
         if (Schema.MANY.contains(plain)) {
-            throw bad("several of type " + plain
-                    + " run at once: a section of service.json and cluster:config-reload bring one or take it away");
+            throw invalid("several components of type " + plain + " run at once; add one with cluster:config-set "
+                    + plain + ".NAME '{}' and remove one with cluster:config-set " + plain + ".NAME null");
         }
-        throw bad("no type " + wanted + "; those that can be swapped: "
-                + SINGLE.stream().sorted().map(type -> type.replace("_", "")).collect(Collectors.joining(", ")));
+        throw invalid("no type " + typeName + "; these can be swapped: "
+                + SWAPPABLE.stream().map(type -> type.replace("_", "")).collect(Collectors.joining(", ")));
     }
 
-    /** Does it; what was done, one line. */
-    String swap(Wish wish, ActiveSection to) {
-        String line = to.label() + " runs in the place of " + wish.from.label();
+    /** Performs the swap and returns one line that reports it. */
+    String swap(Request request, ActiveSection to) {
         try {
-            if (ONE_BY_ONE.contains(wish.type)) {
-                oneByOne(wish, to);
+            if (request.type.equals("monitor")) {
+                stopThenStart(request.from, to);
             } else {
-                together(wish, to);
+                startThenStop(request.from, to);
             }
         } catch (IOException e) {
-            throw new ClusterException(ErrorCode.INTERNAL, "configurations cannot be changed: " + e.getMessage(), e);
+            throw new ClusterException(ErrorCode.INTERNAL, "cannot update Config Admin: " + e.getMessage(), e);
         }
-        events.changed(line);
+        String line = to.label() + " replaced " + request.from.label();
+        log.changed(line);
         return line;
     }
 
-    private void together(Wish wish, ActiveSection to) throws IOException {
-        publisher.put(to);
-        ComponentWatch.Held held;
+    private void startThenStop(ActiveSection from, ActiveSection to) throws IOException {
+        ComponentWatch.Lease lease = start(from, to);
+        try (lease) {
+            stop(from);
+        }
+    }
+
+    private void stopThenStart(ActiveSection from, ActiveSection to) throws IOException {
+        stop(from);
         try {
-            held = presence.come(to, COMES);
+            start(from, to).close();
+        } catch (ClusterException e) {
+            publisher.put(from);
+            throw e;
+        }
+    }
+
+    private ComponentWatch.Lease start(ActiveSection from, ActiveSection to) throws IOException {
+        publisher.put(to);
+        try {
+            return components.awaitActive(to, START_LIMIT);
         } catch (ClusterException e) {
             publisher.remove(to.pid());
-            throw stays(wish, e);
-        }
-        try (held) {
-            publisher.remove(wish.from.pid());
-            awaitGone(wish.from);
+            throw new ClusterException(ErrorCode.UNAVAILABLE, from.label() + " stays active: " + e.getMessage(), e);
         }
     }
 
-    private void oneByOne(Wish wish, ActiveSection to) throws IOException {
-        publisher.remove(wish.from.pid());
-        awaitGone(wish.from);
-        publisher.put(to);
-        try {
-            presence.come(to, COMES).close();
-        } catch (ClusterException e) {
-            publisher.remove(to.pid());
-            publisher.put(wish.from);
-            throw stays(wish, e);
+    private void stop(ActiveSection section) throws IOException {
+        publisher.remove(section.pid());
+        if (!components.awaitStopped(section, STOP_LIMIT)) {
+            log.notStopped(section.label(), STOP_LIMIT.toSeconds());
         }
     }
 
-    private void awaitGone(ActiveSection from) {
-        if (!presence.gone(from, GOES)) {
-            events.stillThere(from.label(), GOES.toSeconds());
-        }
-    }
-
-    private static ClusterException stays(Wish wish, ClusterException reason) {
-        return new ClusterException(
-                ErrorCode.UNAVAILABLE, wish.from.label() + " stays in its place: " + reason.getMessage(), reason);
-    }
-
-    private static ClusterException bad(String text) {
+    private static ClusterException invalid(String text) {
         return new ClusterException(ErrorCode.BAD_REQUEST, text);
     }
 }

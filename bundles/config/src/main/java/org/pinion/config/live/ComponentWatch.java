@@ -18,35 +18,41 @@ import java.util.List;
 import java.util.Optional;
 import org.pinion.config.schema.ActiveSection;
 
-/** Which components there are, and when they come and go. */
+/** Observes the components that sections configure. Any thread. */
 interface ComponentWatch {
-    /** Every PID that an installed component takes its configuration from, sorted. */
+    /** The configuration PIDs of all installed components, sorted. */
     List<String> pids();
 
     /**
-     * Waits until the component of a section is there and works, and holds it until it is closed.
+     * Waits until the component of a section is active, and keeps it active until the lease is closed.
      *
-     * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} with the reason if it is not within {@code limit}
+     * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} with the reason if it is not active within {@code limit}
      */
-    Held come(ActiveSection section, Duration limit);
+    Lease awaitActive(ActiveSection section, Duration limit);
 
-    /** Waits until the services of a section are gone; false if they are still there after {@code limit}. */
-    boolean gone(ActiveSection section, Duration limit);
+    /** Waits until the services of a section are unregistered; false if they are not within {@code limit}. */
+    boolean awaitStopped(ActiveSection section, Duration limit);
 
-    /** Begins to note what becomes of the listeners of APIs. */
-    Listeners listeners();
+    /** Starts to record how the components of these sections react to a change that is about to be published. */
+    Reactions record(List<ActiveSection> sections);
 
-    /** What became of listeners since it was made. */
-    interface Listeners extends AutoCloseable {
+    /** How components reacted to one change. */
+    interface Reactions extends AutoCloseable {
+        /** Waits until the components have processed all that was published; false if they have not within {@code limit}. */
+        boolean awaitDelivery(Duration limit);
+
+        /** One line for each component that threw an exception when it was modified or activated. */
+        List<String> refusals();
+
         /** Why an API's listeners could not be opened; empty if they were, or nothing is known within {@code limit}. */
-        Optional<String> failure(String api, Duration limit);
+        Optional<String> listenerFailure(String api, Duration limit);
 
         @Override
         void close();
     }
 
-    /** A component that stays alive while it is held. */
-    interface Held extends AutoCloseable {
+    /** Keeps a component active. */
+    interface Lease extends AutoCloseable {
         @Override
         void close();
     }

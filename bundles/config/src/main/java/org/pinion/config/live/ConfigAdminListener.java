@@ -13,23 +13,72 @@
  */
 package org.pinion.config.live;
 
+import java.io.IOException;
+import java.util.Dictionary;
+import java.util.Map;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.SynchronousConfigurationListener;
+import org.pinion.config.file.ConfigDocument;
+import org.pinion.config.load.ConfigRevision;
+import org.pinion.config.schema.ActiveSection;
+import org.pinion.spi.ClusterException;
 
-/** Hears of every change of a component's configuration before the component does. */
+/**
+ * Treats a change that others make in Config Admin, for example with {@code config:update}, as a change of the running
+ * configuration. It runs before the component is notified, and restores the configuration if the change is refused.
+ */
 public final class ConfigAdminListener implements SynchronousConfigurationListener {
     private final RunningConfig running;
+    private final SectionPublisher publisher;
+    private final ConfigLog log;
 
-    public ConfigAdminListener(RunningConfig running) {
+    /** Follows the configurations that {@code publisher} writes for {@code running}. */
+    public ConfigAdminListener(RunningConfig running, SectionPublisher publisher, ConfigLog log) {
         this.running = running;
+        this.publisher = publisher;
+        this.log = log;
     }
 
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        switch (event.getType()) {
-            case ConfigurationEvent.CM_UPDATED -> running.edited(event.getPid());
-            case ConfigurationEvent.CM_DELETED -> running.deleted(event.getPid());
-            default -> {} // the place of a bundle says nothing about values
+        String pid = event.getPid();
+        if (!publisher.isPublished(pid)) {
+            return;
         }
+        synchronized (running) {
+            try {
+                follow(pid, event.getType());
+            } catch (IOException | IllegalStateException e) {
+                log.error("applying a change of " + pid, e);
+            }
+        }
+    }
+
+    private void follow(String pid, int type) throws IOException {
+        Map<String, Object> before = publisher.published(pid);
+        if (before.isEmpty()) {
+            return; // The section was removed while this thread waited for the lock.
+        }
+        String label = String.valueOf(before.get(ActiveSection.SECTION));
+        ConfigRevision current = running.current();
+        try {
+            if (type == ConfigurationEvent.CM_DELETED) {
+                running.set(label, "null");
+                return;
+            }
+            Dictionary<String, Object> properties = publisher.current(pid);
+            if (properties == null || SectionPublisher.isSame(before, properties)) {
+                return;
+            }
+            SectionPublisher.deleteKarafFile(pid, properties);
+            ConfigDocument document = current.document().copy();
+            PropertyEdits.apply(document, label, before, properties, current.loaded());
+            running.change(document);
+        } catch (IllegalArgumentException e) {
+            log.restored(pid, current.loaded().origin() + ": " + e.getMessage());
+        } catch (ClusterException e) {
+            log.restored(pid, String.valueOf(e.getMessage()).replace("\n", "; "));
+        }
+        publisher.restore(pid);
     }
 }

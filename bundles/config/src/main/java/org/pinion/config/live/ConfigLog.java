@@ -20,7 +20,7 @@ import org.pinion.config.load.DaemonFlags;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The lines of this bundle that operators and tests rely on. */
+/** The log lines of this bundle that operators and tests rely on. Any thread. */
 public final class ConfigLog {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.config");
 
@@ -33,7 +33,7 @@ public final class ConfigLog {
     }
 
     void reloaded(List<String> unsaved) {
-        LOG.info("configuration read again{}", unsaved.isEmpty() ? "" : "; unsaved changes kept: " + unsaved);
+        LOG.info("configuration reloaded{}", unsaved.isEmpty() ? "" : "; unsaved changes kept: " + unsaved);
     }
 
     void unauthenticated(UnauthenticatedListeners.Finding finding) {
@@ -58,10 +58,10 @@ public final class ConfigLog {
         LOG.info(
                 "Datastore backend: {}{}",
                 factory,
-                section.equals(factory) ? "" : ", which datastore." + section + " of service.json means here");
+                section.equals(factory) ? "" : " (for datastore." + section + " of service.json)");
     }
 
-    void created(String pid, String section) {
+    void published(String pid, String section) {
         LOG.debug("configuration pid={} section={}", pid, section);
     }
 
@@ -70,22 +70,22 @@ public final class ConfigLog {
     }
 
     void notReloaded(long faults) {
-        LOG.warn("the configuration stays as it was: {} faults", faults);
+        LOG.warn("configuration not reloaded: {} errors", faults);
     }
 
     void saved(Path file, Path copy) {
-        LOG.info("configuration saved in {}, the old one is {}", file, copy);
+        LOG.info("configuration saved to {}; the previous file is {}", file, copy);
     }
 
-    void stillThere(String section, long seconds) {
-        LOG.warn("{} is still there after {} s", section, seconds);
+    void notStopped(String section, long seconds) {
+        LOG.warn("{} has not stopped after {} s", section, seconds);
     }
 
-    void putBack(String pid, String fault) {
-        LOG.warn("change of {} refused, the old values are back: {}", pid, fault);
+    void restored(String pid, String fault) {
+        LOG.warn("change of {} refused, previous values restored: {}", pid, fault);
     }
 
-    public void broken(String doing, Exception reason) {
+    public void error(String doing, Exception reason) {
         LOG.error("error {}", doing, reason);
     }
 }

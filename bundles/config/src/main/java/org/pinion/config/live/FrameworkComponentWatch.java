@@ -15,6 +15,7 @@ package org.pinion.config.live;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,68 +33,102 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceReference;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.Components;
 
-/** Components as the framework and the component runtime see them. */
+/** Observes components through the service registry and the component runtime. Any thread. */
 public final class FrameworkComponentWatch implements ComponentWatch {
     private final BundleContext context;
+    private final ConfigurationAdmin admin;
 
-    public FrameworkComponentWatch(BundleContext context) {
+    /** Observes the framework of {@code context}, whose components get their configurations from {@code admin}. */
+    public FrameworkComponentWatch(BundleContext context, ConfigurationAdmin admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     @Override
     public List<String> pids() {
-        return ask(
+        return call(
                         ServiceComponentRuntime.class,
                         runtime -> runtime.getComponentDescriptionDTOs().stream()
                                 .flatMap(description -> Stream.of(description.configurationPid))
                                 .sorted()
                                 .distinct()
                                 .toList())
-                .orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, "the component runtime is away"));
+                .orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, "the component runtime is unavailable"));
     }
 
-    /** The answer of a service, if it is there. */
-    private <S, T> Optional<T> ask(Class<S> type, Function<S, T> question) {
+    /** The result of a call to a service; empty if the service is not registered. */
+    <S, T> Optional<T> call(Class<S> type, Function<S, T> call) {
         ServiceReference<S> reference = context.getServiceReference(type);
         S service = reference == null ? null : context.getService(reference);
         if (reference == null || service == null) {
             return Optional.empty();
         }
         try {
-            return Optional.of(question.apply(service));
+            return Optional.of(call.apply(service));
         } finally {
-            context.ungetService(reference);
+            release(reference);
+        }
+    }
+
+    /** The components that take their configuration from a section. */
+    List<ComponentDescriptionDTO> componentsOf(ActiveSection section) {
+        return call(ServiceComponentRuntime.class, ServiceComponentRuntime::getComponentDescriptionDTOs)
+                .orElse(List.of())
+                .stream()
+                .filter(description -> List.of(description.configurationPid).contains(section.pid()))
+                .toList();
+    }
+
+    /** Whether the last activation of a component of the section failed. */
+    boolean hasFailed(ActiveSection section) {
+        return call(
+                        ServiceComponentRuntime.class,
+                        runtime -> componentsOf(section).stream()
+                                .flatMap(description -> runtime.getComponentConfigurationDTOs(description).stream())
+                                .anyMatch(one -> one.state == ComponentConfigurationDTO.FAILED_ACTIVATION))
+                .orElse(false);
+    }
+
+    /** Activates the delayed components of a section, which otherwise show a failure only at their first use. */
+    void activate(ActiveSection section) {
+        for (ServiceReference<?> reference : references(filter(section))) {
+            if (context.getService(reference) != null) {
+                release(reference);
+            }
         }
     }
 
     @Override
-    public Held come(ActiveSection section, Duration limit) {
+    public Lease awaitActive(ActiveSection section, Duration limit) {
         String filter = filter(section);
         await(filter, limit, ServiceEvent.REGISTERED, () -> !references(filter).isEmpty());
         ServiceReference<?> reference = references(filter).stream().findFirst().orElse(null);
-        // a component is made when somebody asks for it: only then is it known that it works
+        // A delayed component is activated only when its service is requested.
         if (reference == null || context.getService(reference) == null) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, section.label() + " does not start: " + reason(section));
         }
-        return () -> unget(reference);
+        return () -> release(reference);
     }
 
-    private void unget(ServiceReference<?> reference) {
+    private void release(ServiceReference<?> reference) {
         try {
             context.ungetService(reference);
         } catch (IllegalStateException e) {
-            Objects.requireNonNull(e); // this bundle stops: the framework lets go by itself
+            Objects.requireNonNull(e); // This bundle is stopping, and the framework releases its services.
         }
     }
 
     @Override
-    public boolean gone(ActiveSection section, Duration limit) {
+    public boolean awaitStopped(ActiveSection section, Duration limit) {
         String filter = filter(section);
         return await(
                 filter,
@@ -103,8 +138,8 @@ public final class FrameworkComponentWatch implements ComponentWatch {
     }
 
     @Override
-    public Listeners listeners() {
-        return new ApiListenerWatch(context);
+    public Reactions record(List<ActiveSection> sections) {
+        return new ReactionRecorder(context, admin, this, sections);
     }
 
     private static String filter(ActiveSection section) {
@@ -120,7 +155,7 @@ public final class FrameworkComponentWatch implements ComponentWatch {
         }
     }
 
-    /** Whether the condition holds, or an event of that type comes within the limit. */
+    /** Whether the condition holds, or an event of that type occurs within the limit. */
     private boolean await(String filter, Duration limit, int type, BooleanSupplier condition) {
         CompletableFuture<Boolean> met = new CompletableFuture<>();
         ServiceListener listener = event -> {
@@ -143,21 +178,16 @@ public final class FrameworkComponentWatch implements ComponentWatch {
         }
     }
 
-    /** What the list of components says of those that take the section. */
-    private String reason(ActiveSection section) {
-        Set<Long> bundles = ask(
-                        ServiceComponentRuntime.class,
-                        runtime -> runtime.getComponentDescriptionDTOs().stream()
-                                .filter(description ->
-                                        List.of(description.configurationPid).contains(section.pid()))
-                                .map(description -> description.bundle.id)
-                                .collect(Collectors.toSet()))
-                .orElse(Set.of());
-        return ask(Components.class, Components::list).orElse(List.of()).stream()
+    /** Why the component of a section is not active, as {@code cluster:components} reports it. */
+    String reason(ActiveSection section) {
+        Set<Long> bundles = componentsOf(section).stream()
+                .map(description -> description.bundle.id)
+                .collect(Collectors.toSet());
+        return call(Components.class, Components::list).orElse(List.of()).stream()
                 .filter(row -> bundles.contains(row.bundleId()) && !row.reason().isEmpty())
                 .filter(row -> row.type().equals(section.type().replace("_", "")))
+                .min(Comparator.comparing(row -> row.state() != Components.State.FAILED))
                 .map(Components.Row::reason)
-                .findFirst()
-                .orElse("the log has the reason");
+                .orElse("see the log for the reason");
     }
 }

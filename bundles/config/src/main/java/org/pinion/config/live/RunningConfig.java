@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Dictionary;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,6 @@ import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.Schema;
-import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey.Applies;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.config.view.ClusterWideSettings;
@@ -54,24 +52,21 @@ import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.LiveConfig;
 
 /**
- * What runs, and how it changes: each change becomes a whole document that is checked like a file before any component hears
- * of it. Any thread; one change at a time.
+ * The configuration of the running peer. Each change produces a whole document that is validated like a file, then published,
+ * and rolled back if a component refuses it. Any thread; changes are serialized by this object's monitor.
  */
 public final class RunningConfig implements LiveConfig, ConfigReset {
     private static final String API = "api.";
-    /** How long an answer waits for an API's listeners. */
-    private static final Duration OPENING = Duration.ofSeconds(2);
-
-    private static final String SAVE = "; cluster:config-save writes it to service.json";
+    private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(30);
+    private static final Duration LISTEN_LIMIT = Duration.ofSeconds(2);
+    private static final String SAVE_HINT = "; cluster:config-save writes it to service.json";
 
     private final Path folder;
-    private final SectionPublisher publisher;
-    private final Consumer<ClusterConfig> cluster;
+    private final Targets targets;
     private final ComponentSwapper swapper;
-    private final ComponentWatch presence;
-    private final ConfigLog events;
-    /** Sections that a swap took out of the document, for the way back. */
-    private final Map<String, Map<?, ?>> parked = new LinkedHashMap<>();
+    private final ConfigLog log;
+    /** The sections that swaps removed, so that swapping back restores their values. */
+    private final Map<String, Map<?, ?>> swappedOut = new LinkedHashMap<>();
 
     private DaemonFlags flags;
     private volatile ConfigRevision running;
@@ -79,30 +74,32 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     private Map<String, @Nullable Object> file;
 
     /**
-     * Where changes go.
+     * The receivers of changes.
      *
-     * @param publisher hands sections to components
-     * @param cluster takes the checked cluster section
-     * @param presence which components are there
+     * @param publisher publishes sections to components
+     * @param cluster receives the validated cluster section
+     * @param components observes how components react
      */
-    public record Ends(SectionPublisher publisher, Consumer<ClusterConfig> cluster, ComponentWatch presence) {}
+    public record Targets(SectionPublisher publisher, Consumer<ClusterConfig> cluster, ComponentWatch components) {}
 
-    public RunningConfig(ConfigRevision first, DaemonFlags flags, Ends ends, ConfigLog events) {
+    /** An accepted change, with warnings about what could not be confirmed. */
+    private record Applied(List<Change> changes, List<String> warnings) {}
+
+    /** Nothing is published before {@link #start()}. */
+    public RunningConfig(ConfigRevision first, DaemonFlags flags, Targets targets, ConfigLog log) {
         running = first;
         folder = first.loaded().folder();
         file = first.loaded().json();
         this.flags = flags;
-        this.events = events;
-        publisher = ends.publisher;
-        cluster = ends.cluster;
-        presence = ends.presence;
-        swapper = new ComponentSwapper(publisher, presence, events);
+        this.targets = targets;
+        this.log = log;
+        swapper = new ComponentSwapper(targets.publisher, targets.components, log);
     }
 
-    /** Publishes what the peer starts with. */
-    public synchronized void start() throws IOException {
+    /** Publishes the first revision without waiting for components. */
+    public synchronized void start() {
         publish(running);
-        unauthenticated().forEach(events::unauthenticated);
+        unauthenticated().forEach(log::unauthenticated);
     }
 
     /** The listeners that accept writes without authentication now; never blocks. */
@@ -111,66 +108,110 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         return UnauthenticatedListeners.of(now.loaded(), now.selection());
     }
 
-    /** The configuration that runs now; never blocks. */
+    /** The running revision; never blocks. */
     public ConfigRevision current() {
         return running;
     }
 
-    private ConfigRevision candidate(ConfigDocument document) {
+    private ConfigRevision revisionOf(ConfigDocument document) {
         LoadedConfig loaded = running.loaded();
         return running.next(loaded.with(new ServiceFile.Raw(document.json(), loaded.origin())), flags);
     }
 
-    /** Validates the running document against the schema of bundles that were installed, updated or removed, and republishes it. */
+    /**
+     * Validates the running document against the schema of bundles that were installed, updated or removed, and republishes it.
+     * It does not wait for components, because the caller is a synchronous bundle listener.
+     */
     public synchronized void schemaChanged(Schema schema) {
         running.loaded().declare(schema);
         ConfigRevision next = running.redeclared(flags);
         Stream.concat(next.faults().stream(), next.loaded().deferredFaults().stream())
                 .filter(fault -> !running.loaded().deferredFaults().contains(fault))
-                .forEach(events::schemaDeferred);
+                .forEach(log::schemaDeferred);
         if (next.faults().isEmpty()) {
             try {
                 publish(next);
-                running = next;
-            } catch (IOException | IllegalStateException e) {
-                events.broken("applying the schema of a bundle", e);
+            } catch (ClusterException | IllegalStateException e) {
+                log.error("applying the schema of a bundle", e);
             }
         }
     }
 
-    private void publish(ConfigRevision next) throws IOException {
+    private void publish(ConfigRevision next) {
+        running = next;
         SettingValues values = next.loaded().values("cluster");
-        cluster.accept(new PublishedClusterConfig(
+        targets.cluster.accept(new PublishedClusterConfig(
                 ClusterSettingsReader.of(values, flags),
                 ClusterSettingsReader.backups(values),
                 ClusterSettingsReader.share(values),
                 values.bool("enable_relay_hop"),
                 values.bool("port_mapping")));
         List<ActiveSection> sections = new ArrayList<>(next.selection().active().values());
-        sections.add(ActiveSection.of(Schema.CLUSTER, next.loaded().values("cluster")));
-        publisher.publish(sections);
-    }
-
-    private List<Change> accept(ConfigRevision next) {
-        List<Change> changes = running.changes(next);
+        sections.add(ActiveSection.of(Schema.CLUSTER, values));
         try {
-            publish(next);
+            targets.publisher.publish(sections);
         } catch (IOException e) {
-            throw new ClusterException(ErrorCode.INTERNAL, "configurations cannot be changed: " + e.getMessage(), e);
+            throw new ClusterException(ErrorCode.INTERNAL, "cannot update Config Admin: " + e.getMessage(), e);
         }
+    }
+
+    /** Makes {@code next} the running revision, or throws {@code BAD_REQUEST} with the previous one in force. */
+    private Applied apply(ConfigRevision next) {
+        requireValid(next);
+        ConfigRevision previous = running;
         List<Finding> wereOpen = unauthenticated();
-        running = next;
-        changes.forEach(change -> events.changed(change.line()));
-        unauthenticated().stream().filter(open -> !wereOpen.contains(open)).forEach(events::unauthenticated);
-        return changes;
+        List<Change> changes = previous.changes(next);
+        List<ActiveSection> changed = next.selection().active().values().stream()
+                .filter(section -> changes.stream().anyMatch(change -> change.concerns(section.label())))
+                .toList();
+        List<String> warnings = new ArrayList<>();
+        try (ComponentWatch.Reactions reactions = targets.components.record(changed)) {
+            try {
+                publish(next);
+                if (!reactions.awaitDelivery(DELIVERY_LIMIT)) {
+                    warnings.add("the components have not applied the change after " + DELIVERY_LIMIT.toSeconds()
+                            + " s; cluster:components shows their state");
+                } else {
+                    requireNoRefusal(reactions.refusals());
+                }
+            } catch (ClusterException e) {
+                publish(previous);
+                reactions.awaitDelivery(DELIVERY_LIMIT);
+                throw e;
+            }
+            for (ActiveSection section : changed) {
+                String label = section.label();
+                if (label.startsWith(API) && (!previous.runs(label) || restarts(label, changes))) {
+                    reactions
+                            .listenerFailure(label.substring(API.length()), LISTEN_LIMIT)
+                            .ifPresent(reason ->
+                                    warnings.add(label + " cannot open its listeners and keeps retrying: " + reason));
+                }
+            }
+        }
+        changes.forEach(change -> log.changed(change.line()));
+        unauthenticated().stream().filter(open -> !wereOpen.contains(open)).forEach(log::unauthenticated);
+        return new Applied(changes, warnings);
     }
 
-    private static ClusterException bad(String text) {
+    private static boolean restarts(String label, List<Change> changes) {
+        return changes.stream().anyMatch(change -> change.concerns(label) && change.applies() == Applies.AGAIN);
+    }
+
+    private static void requireValid(ConfigRevision revision) {
+        if (!revision.faults().isEmpty()) {
+            throw invalid(String.join("\n", revision.faults()));
+        }
+    }
+
+    private static void requireNoRefusal(List<String> refusals) {
+        if (!refusals.isEmpty()) {
+            throw invalid(String.join("\n", refusals) + "; the previous configuration stays in force");
+        }
+    }
+
+    private static ClusterException invalid(String text) {
         return new ClusterException(ErrorCode.BAD_REQUEST, text);
-    }
-
-    private static ClusterException bad(List<String> faults) {
-        return bad(String.join("\n", faults));
     }
 
     @Override
@@ -188,61 +229,33 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         return new RedactedConfig(running).keys();
     }
 
+    /** Applies an edited copy of the running document; throws {@code BAD_REQUEST} if it is refused. */
+    synchronized void change(ConfigDocument document) {
+        apply(revisionOf(document));
+    }
+
     @Override
     public synchronized String set(String key, String value) {
-        ConfigDocument document = running.document().copy();
-        List<SettingAssignment> wanted = SettingAssignment.of(key, value, running, swapper::isProvided);
-        for (SettingAssignment one : wanted) {
-            Section section = one.section();
-            if (section != null && document.section(one.label()) == null) {
-                section.toJson(running.wanted(one.label()), false)
-                        .forEach((name, json) -> document.set(one.label(), name, json));
-            }
-            document.set(one.label(), one.path(), one.json());
-        }
-        ConfigRevision next = candidate(document);
-        if (!next.faults().isEmpty()) {
-            throw bad(next.faults());
-        }
-        try (ComponentWatch.Listeners listeners = presence.listeners()) {
-            List<Change> changes = accept(next);
-            return wanted.stream()
-                    .map(one -> answer(one, changes, next.runs(one.label())) + deaf(one.label(), changes, listeners))
-                    .distinct()
-                    .collect(Collectors.joining("; "));
-        }
+        SettingAssignment assignment = new SettingAssignment(
+                key, value, running, pid -> targets.components.pids().contains(pid));
+        Applied applied = apply(revisionOf(assignment.document()));
+        Stream<String> reports =
+                assignment.names().stream().map(name -> report(name, assignment.label(), applied.changes));
+        return Stream.concat(reports, applied.warnings.stream()).distinct().collect(Collectors.joining("; "));
     }
 
-    /** What the checks could not know: that an API's listeners cannot be opened as its section says now. */
-    private static String deaf(String label, List<Change> changes, ComponentWatch.Listeners listeners) {
-        boolean opens = label.startsWith(API)
-                && changes.stream()
-                        .anyMatch(change -> change.key().startsWith(label) && change.applies() == Applies.AGAIN);
-        return opens
-                ? listeners
-                        .failure(label.substring(API.length()), OPENING)
-                        .map(reason -> ", but its listeners cannot be opened: " + reason + "; they are tried again")
-                        .orElse("")
-                : "";
-    }
-
-    private static String answer(SettingAssignment one, List<Change> changes, boolean runs) {
+    private String report(String name, String label, List<Change> changes) {
+        boolean unused = !running.runs(label) && running.document().section(label) != null;
         return changes.stream()
-                .filter(change ->
-                        change.key().equals(one.name()) || change.key().equals(one.label()))
+                .filter(change -> change.key().equals(name) || change.key().equals(label))
                 .reduce((first, last) -> last)
-                .map(change -> change.applies() == Applies.RESTART ? change.line() + SAVE : change.line())
-                .orElse(one.name() + (runs ? ": nothing differs" : ": kept; " + one.label() + " does not run"));
+                .map(change -> change.applies() == Applies.RESTART ? change.line() + SAVE_HINT : change.line())
+                .orElse(name + (unused ? ": stored, but " + label + " is not active" : ": unchanged"));
     }
 
     @Override
     public List<String> reload() {
         return reload(true);
-    }
-
-    @Override
-    public List<String> reset() {
-        return reload(false);
     }
 
     private synchronized List<String> reload(boolean keepUnsaved) {
@@ -256,28 +269,38 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
             loaded.faults().addAll(unsaved.conflicts(loaded.origin()));
         }
         ConfigRevision next = running.next(loaded, flags);
-        loaded.notes().forEach(events::note);
-        if (!next.faults().isEmpty()) {
-            next.faults().forEach(events::refused);
-            throw bad(next.faults());
+        loaded.notes().forEach(log::note);
+        Applied applied;
+        try {
+            applied = apply(next);
+        } catch (ClusterException e) {
+            // A reload by signal has no caller to report to.
+            String.valueOf(e.getMessage()).lines().forEach(log::refused);
+            throw e;
         }
-        List<String> lines = new ArrayList<>();
-        accept(next).forEach(change -> lines.add(change.line()));
         file = read;
         if (unsaved.kept().isEmpty()) {
-            parked.clear();
+            swappedOut.clear();
         }
+        List<String> lines = new ArrayList<>();
+        applied.changes.forEach(change -> lines.add(change.line()));
         unsaved.kept().forEach(key -> lines.add(key + ": unsaved change kept"));
-        events.reloaded(unsaved.kept());
+        lines.addAll(applied.warnings);
+        log.reloaded(unsaved.kept());
         return lines;
     }
 
-    /** What the signal does: the log has the faults, nobody waits for them. */
+    @Override
+    public List<String> reset() {
+        return reload(false);
+    }
+
+    /** Reloads for SIGUSR1; a refusal is only logged. */
     public void reloadBySignal() {
         try {
             reload();
         } catch (ClusterException e) {
-            events.notReloaded(String.valueOf(e.getMessage()).lines().count());
+            log.notReloaded(String.valueOf(e.getMessage()).lines().count());
         }
     }
 
@@ -285,33 +308,35 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     public synchronized Path save() throws IOException {
         Path path = folder.resolve(ServiceFile.FILE);
         if (flags.follow()) {
-            throw bad(FollowerConfig.saveRefusal(folder, running.loaded().origin()));
+            throw invalid(FollowerConfig.saveRefusal(folder, running.loaded().origin()));
         }
-        ServiceFile.Raw raw = readAgain(path);
+        ServiceFile.Raw raw = readFile(path);
         if (!raw.origin().equals(path.toString())) {
-            throw bad(path + ": source = " + raw.origin() + ": the configuration comes from there, change it there");
+            throw invalid(path + ": the configuration is fetched from " + raw.origin() + "; change it there");
         }
         if (!raw.json().equals(file)) {
-            throw bad(path + " was changed since it was read: take its changes with cluster:config-reload first,"
-                    + " which keeps the unsaved ones");
+            throw invalid(path + " was changed since it was read: run cluster:config-reload first, which keeps the"
+                    + " unsaved changes");
         }
-        Map<String, @Nullable Object> wanted = running.document().json();
-        if (!wanted.equals(file)) {
+        String text = JsonTree.pretty(running.document().json(), 2);
+        // Parsed again, because a default and the same number read from a file may differ in class.
+        Map<String, @Nullable Object> written = JsonTree.parseObject(text);
+        if (!written.equals(file)) {
             Path real = path.toRealPath();
             Path copy = PrivateFiles.backUp(real);
-            PrivateFiles.writeAtomically(real, JsonTree.pretty(wanted, 2));
-            file = ConfigDocument.copyOf(wanted).json();
-            events.saved(path, copy);
+            PrivateFiles.writeAtomically(real, text);
+            file = written;
+            log.saved(path, copy);
         }
         return path;
     }
 
-    private static ServiceFile.Raw readAgain(Path path) throws IOException {
+    private ServiceFile.Raw readFile(Path path) throws IOException {
         try {
-            return ServiceFile.read(Objects.requireNonNull(path.getParent()));
+            return ServiceFile.read(folder);
         } catch (IllegalArgumentException e) {
             if (Files.exists(path)) {
-                throw bad(String.valueOf(e.getMessage()));
+                throw invalid(String.valueOf(e.getMessage()));
             }
             throw new IOException(e.getMessage(), e);
         }
@@ -319,109 +344,40 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
 
     @Override
     public synchronized String swap(String type, String implementation) {
-        ComponentSwapper.Wish wish = swapper.wish(type, implementation, running);
+        ComponentSwapper.Request request = swapper.request(type, implementation, running);
         ConfigDocument document = running.document().copy();
-        Map<?, ?> old = document.section(wish.type());
+        Map<?, ?> old = document.section(request.type());
         if (old != null) {
             old.forEach((name, json) -> {
                 if (json instanceof Map<?, ?> map) {
-                    parked.put(wish.type() + "." + name, map);
+                    swappedOut.put(request.type() + "." + name, map);
                 }
             });
         }
-        document.only(wish.type(), wish.name(), component(wish));
+        document.only(request.type(), request.name(), sectionToSwapIn(request.type() + "." + request.name()));
         DaemonFlags before = flags;
         flags = flags.withoutTracker();
-        ConfigRevision next = candidate(document);
         try {
-            if (!next.faults().isEmpty()) {
-                throw bad(next.faults());
-            }
-            ActiveSection to = Objects.requireNonNull(next.selection().active().get(wish.pid()));
-            String done = swapper.swap(wish, to);
+            ConfigRevision next = revisionOf(document);
+            requireValid(next);
+            ActiveSection to = Objects.requireNonNull(next.selection().active().get(request.pid()));
+            String report = swapper.swap(request, to);
             running = next;
-            return done + SAVE;
+            return report + SAVE_HINT;
         } catch (RuntimeException e) {
             flags = before;
             throw e;
         }
     }
 
-    private Map<?, ?> component(ComponentSwapper.Wish wish) {
-        String label = wish.type() + "." + wish.name();
-        Map<?, ?> json = running.document().section(label);
-        Map<?, ?> kept = json == null ? parked.get(label) : json;
-        return kept != null
-                ? kept
+    private Map<?, ?> sectionToSwapIn(String label) {
+        Map<?, ?> known = swappedOut.get(label);
+        return known != null
+                ? known
                 : running.loaded()
                         .schema()
                         .find(label)
                         .map(section -> (Map<?, ?>) section.toJson(section.defaults(), false))
                         .orElse(Map.of());
-    }
-
-    /** Somebody changed a component's configuration: it counts, or is put back with the reason. */
-    synchronized void edited(String pid) {
-        Map<String, Object> before = publisher.published(pid);
-        if (!publisher.isOurs(pid)) {
-            return;
-        }
-        try {
-            Dictionary<String, Object> properties = publisher.current(pid);
-            if (properties == null || SectionPublisher.isSame(before, properties)) {
-                return;
-            }
-            SectionPublisher.forgetFile(pid, properties);
-            ConfigDocument document = running.document().copy();
-            ConfigEdits.apply(document, section(pid), before, properties, running.loaded());
-            ConfigRevision next = candidate(document);
-            if (next.faults().isEmpty()) {
-                accept(next);
-            } else {
-                events.putBack(pid, String.join("; ", next.faults()));
-            }
-            publisher.putBack(pid);
-        } catch (IllegalArgumentException e) {
-            events.putBack(pid, running.loaded().origin() + ": " + e.getMessage());
-            putBack(pid);
-        } catch (IOException | IllegalStateException | ClusterException e) {
-            events.broken("taking a change of " + pid, e);
-        }
-    }
-
-    /** Somebody deleted a component's configuration: one of many goes, the only one of its type comes back. */
-    synchronized void deleted(String pid) {
-        if (!publisher.isOurs(pid)) {
-            return;
-        }
-        ActiveSection section = section(pid);
-        if (Schema.MANY.contains(section.type())) {
-            ConfigDocument document = running.document().copy();
-            document.remove(section.label());
-            ConfigRevision next = candidate(document);
-            if (next.faults().isEmpty()) {
-                accept(next);
-                return;
-            }
-            events.putBack(pid, String.join("; ", next.faults()));
-        } else {
-            events.putBack(pid, section.label() + " is needed; cluster:swap puts another one in its place");
-        }
-        putBack(pid);
-    }
-
-    private void putBack(String pid) {
-        try {
-            publisher.putBack(pid);
-        } catch (IOException | IllegalStateException e) {
-            events.broken("putting back " + pid, e);
-        }
-    }
-
-    private ActiveSection section(String pid) {
-        ActiveSection section = running.selection().active().get(pid);
-        return section != null
-                ? section
-                : ActiveSection.of(Schema.CLUSTER, running.loaded().values("cluster"));
     }
 }

@@ -36,41 +36,42 @@ import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.Schema;
 
 /**
- * Hands sections to their components: one Config Admin configuration each, changed only when it differs. Its owner calls it
- * from one thread at a time.
+ * Publishes each active section as one Config Admin configuration, and updates only those that differ. Its owner calls it
+ * from one thread at a time; only {@code isPublished} is safe from any thread.
  */
 public final class SectionPublisher {
-    /** Counts changes of a section's secrets, which are not among its properties. */
+    /** Counts the changes of a section's secrets, so that its component is notified although they are no properties. */
     static final String SECRETS = "pinion.secrets";
 
-    /** Where Karaf notes the file that a configuration came from. */
+    /** The property in which Karaf records the file of a configuration. */
     private static final String FILE = "felix.fileinstall.filename";
 
-    private static final List<String> FOREIGN =
+    private static final List<String> FRAMEWORK_PREFIXES =
             List.of("service.pid", "service.factoryPid", "service.bundleLocation", "felix.", "org.apache.felix.");
 
     private final ConfigurationAdmin admin;
-    private final ConfigLog events;
+    private final ConfigLog log;
     private final PeerSecrets secrets;
-    /** What each configuration has to hold. */
+    /** The properties that each configuration should have, by PID. */
     private final Map<String, Map<String, Object>> published = new ConcurrentHashMap<>();
 
     private final Map<String, Long> revisions = new HashMap<>();
 
-    public SectionPublisher(ConfigurationAdmin admin, PeerSecrets secrets, ConfigLog events) {
+    /** Writes properties to {@code admin} and secret values to {@code secrets}. */
+    public SectionPublisher(ConfigurationAdmin admin, PeerSecrets secrets, ConfigLog log) {
         this.admin = admin;
         this.secrets = secrets;
-        this.events = events;
+        this.log = log;
     }
 
-    /** These sections run from now on, and no others; a new component comes before the one whose place it takes goes. */
+    /** Makes these sections the active ones. A replacement is published before the section that it replaces is removed. */
     void publish(Collection<ActiveSection> sections) throws IOException {
         List<String> pids = sections.stream().map(ActiveSection::pid).toList();
         List<String> first = new ArrayList<>();
         List<String> last = new ArrayList<>();
-        for (Configuration old : ours()) {
+        for (Configuration old : existing()) {
             if (!pids.contains(old.getPid())) {
-                // one of many may hold what a new one needs, for example a port
+                // An API may hold the port that a new one needs.
                 (Schema.MANY.contains(type(old)) ? first : last).add(old.getPid());
             }
         }
@@ -92,7 +93,7 @@ public final class SectionPublisher {
         return dot < 0 ? label : label.substring(0, dot);
     }
 
-    /** Makes or changes one configuration. */
+    /** Creates or updates one configuration. */
     void put(ActiveSection section) throws IOException {
         String pid = section.pid();
         boolean changed = secrets.accept(section);
@@ -101,56 +102,56 @@ public final class SectionPublisher {
         if (revision > 0) {
             wanted.put(SECRETS, revision);
         }
-        published.put(pid, wanted);
-        if (putBack(pid)) {
-            events.created(pid, section.label());
+        Map<String, Object> before = published.put(pid, wanted);
+        // An edit in Config Admin has the new values already, but its component has not been notified yet.
+        boolean edited = before != null && !isSame(before, new Hashtable<>(wanted));
+        if (edited || !isSame(wanted, current(pid))) {
+            admin.getConfiguration(pid, "?").update(new Hashtable<>(wanted));
+            log.published(pid, section.label());
         }
     }
 
-    /** Writes again what a configuration has to hold; false if it holds that. */
-    boolean putBack(String pid) throws IOException {
+    /** Writes the published properties again if the configuration has others. */
+    void restore(String pid) throws IOException {
         Map<String, Object> wanted = published(pid);
-        Configuration configuration = admin.getConfiguration(pid, "?");
-        if (isSame(wanted, configuration.getProperties())) {
-            return false;
+        if (!isSame(wanted, current(pid))) {
+            admin.getConfiguration(pid, "?").update(new Hashtable<>(wanted));
         }
-        configuration.updateIfDifferent(new Hashtable<>(wanted));
-        return true;
     }
 
-    /** Takes a configuration away. */
+    /** Deletes a configuration. */
     void remove(String pid) throws IOException {
         published.remove(pid);
         admin.getConfiguration(pid, "?").delete();
     }
 
-    /** What a configuration has to hold; empty for one that is not ours. */
+    /** The properties that a configuration should have; empty if it belongs to no section. */
     Map<String, Object> published(String pid) {
         return published.getOrDefault(pid, Map.of());
     }
 
-    boolean isOurs(String pid) {
+    boolean isPublished(String pid) {
         return published.containsKey(pid);
     }
 
-    /** What a configuration holds now; null if there is none. */
+    /** The properties that a configuration has now; null if it has none. */
     @Nullable
     Dictionary<String, Object> current(String pid) throws IOException {
         return admin.getConfiguration(pid, "?").getProperties();
     }
 
-    /** Whether properties are the wanted ones; what Config Admin and others add for themselves does not count. */
+    /** Compares properties, ignoring those that the framework adds. */
     static boolean isSame(Map<String, Object> wanted, @Nullable Dictionary<String, Object> properties) {
         if (properties == null) {
             return false;
         }
         int counted = 0;
         if (properties.get(FILE) != null) {
-            return false; // service.json is the only file
+            return false; // The file must be detached, because service.json is the only source.
         }
         for (var names = properties.keys(); names.hasMoreElements(); ) {
             String name = names.nextElement();
-            if (isForeign(name)) {
+            if (isFrameworkProperty(name)) {
                 continue;
             }
             counted++;
@@ -161,19 +162,19 @@ public final class SectionPublisher {
         return counted == wanted.size();
     }
 
-    /** Deletes the file that Karaf's shell wrote beside a change: it would come back with the next start. */
-    static void forgetFile(String pid, Dictionary<String, Object> properties) throws IOException {
+    /** Deletes the file that Karaf's shell wrote for a change, because it would be applied again at the next start. */
+    static void deleteKarafFile(String pid, Dictionary<String, Object> properties) throws IOException {
         if (properties.get(FILE) instanceof String name && name.startsWith("file:") && name.endsWith(pid + ".cfg")) {
             Files.deleteIfExists(Path.of(URI.create(name)));
         }
     }
 
-    /** Whether a property is none of a section. */
-    static boolean isForeign(String name) {
-        return FOREIGN.stream().anyMatch(name::startsWith);
+    /** Whether a property comes from Config Admin or Karaf rather than from a section. */
+    static boolean isFrameworkProperty(String name) {
+        return FRAMEWORK_PREFIXES.stream().anyMatch(name::startsWith);
     }
 
-    private List<Configuration> ours() throws IOException {
+    private List<Configuration> existing() throws IOException {
         try {
             Configuration[] found = admin.listConfigurations("(" + ActiveSection.SECTION + "=*)");
             return found == null ? List.of() : List.of(found);

@@ -33,11 +33,11 @@ import org.pinion.config.schema.SettingKey.Applies;
 import org.pinion.config.schema.SettingValues;
 
 /**
- * A configuration that could run, or runs.
+ * One version of the configuration: the running one, or a candidate to replace it.
  *
- * @param document what it was made from
- * @param loaded the checked values; those that need a restart of the peer are the ones that run
- * @param wanted the values that the document asks for, by section
+ * @param document its source
+ * @param loaded the validated values; keys that need a restart of the peer keep their running values
+ * @param wanted the values of the document, by section
  * @param selection which components run
  */
 public record ConfigRevision(
@@ -49,27 +49,33 @@ public record ConfigRevision(
      * A difference between two configurations.
      *
      * @param key {@code informer.disk.metric_ttl}, or a section, or a file
-     * @param what old and new value, or what happens; nothing secret
-     * @param applies when it counts
+     * @param what the old and the new value, or what happened; never a secret
+     * @param applies when it takes effect
      */
     public record Change(String key, String what, Applies applies) {
+        /** Whether this is a change of the section or of one of its keys. */
+        public boolean concerns(String label) {
+            return key.equals(label) || key.startsWith(label + ".");
+        }
+
+        /** The change as commands and the log report it. */
         public String line() {
             return key + what + ", " + applies.words();
         }
     }
 
-    /** What the process starts with. */
+    /** The revision that the peer starts with. */
     public static ConfigRevision first(LoadedConfig loaded, DaemonFlags flags) {
         Map<String, SettingValues> wanted = loaded.allValues();
         return new ConfigRevision(
                 ConfigDocument.copyOf(loaded.json()), loaded, wanted, ComponentSelection.of(loaded, flags));
     }
 
-    /** What another document makes of the running configuration; look at its faults before anything else. */
+    /** The revision that would follow this one; it is usable only if it has no {@link #faults()}. */
     public ConfigRevision next(LoadedConfig changed, DaemonFlags flags) {
         Map<String, SettingValues> asked = changed.allValues();
         if (changed.faults().isEmpty()) {
-            freeze(changed);
+            keepRestartOnlyValues(changed);
         }
         ComponentSelection chosen = ComponentSelection.of(changed, flags);
         if (changed.faults().isEmpty()) {
@@ -79,7 +85,7 @@ public record ConfigRevision(
         return new ConfigRevision(ConfigDocument.copyOf(changed.json()), changed, asked, chosen);
     }
 
-    private void freeze(LoadedConfig changed) {
+    private void keepRestartOnlyValues(LoadedConfig changed) {
         for (Section section : changed.schema().sections()) {
             if (runs(section.label())) {
                 SettingValues running = loaded.values(section.label());
@@ -107,7 +113,7 @@ public record ConfigRevision(
     public ConfigRevision redeclared(DaemonFlags flags) {
         LoadedConfig changed = loaded.with(new ServiceFile.Raw(document.json(), loaded.origin()));
         Map<String, SettingValues> asked = changed.allValues();
-        freeze(changed);
+        keepRestartOnlyValues(changed);
         ComponentSelection chosen = ComponentSelection.of(changed, flags);
         chosen.keep(selection, FIXED);
         return new ConfigRevision(document, changed, asked, chosen);
@@ -117,7 +123,7 @@ public record ConfigRevision(
         return loaded.faults();
     }
 
-    /** Whether a section counts here. */
+    /** Whether a section is active. */
     public boolean runs(String label) {
         return label.equals("cluster") || active().containsKey(label);
     }
@@ -128,7 +134,7 @@ public record ConfigRevision(
         return byLabel;
     }
 
-    /** The values that the document asks for, in a section that is known. */
+    /** The document's values for a section that has a schema. */
     public SettingValues wanted(String label) {
         return Objects.requireNonNull(wanted.get(label));
     }
@@ -145,21 +151,21 @@ public record ConfigRevision(
             if (runs(label) && next.runs(label)) {
                 compare(label, next, before.get(label), after.get(label), changes);
             } else {
-                String what = next.runs(label) ? ": comes" : ": goes";
+                String what = next.runs(label) ? ": added" : ": removed";
                 changes.add(new Change(label, what, Applies.AT_ONCE));
             }
         }
         for (String type : FIXED) {
             Set<String> old = components(document, type);
-            Set<String> wished = components(next.document, type);
-            if (!old.equals(wished)) {
-                changes.add(new Change(type, ": " + old + " -> " + wished, Applies.RESTART));
+            Set<String> requested = components(next.document, type);
+            if (!old.equals(requested)) {
+                changes.add(new Change(type, ": " + old + " -> " + requested, Applies.RESTART));
             }
         }
         IdentityFile identity = loaded.identity();
         IdentityFile other = next.loaded.identity();
         if (identity != null && other != null && !identity.id().equals(other.id())) {
-            changes.add(new Change(IdentityFile.FILE, ": another peer id", Applies.RESTART));
+            changes.add(new Change(IdentityFile.FILE, ": peer ID changed", Applies.RESTART));
         }
         return changes;
     }

@@ -52,6 +52,7 @@ import org.pinion.spi.config.ClusterSettings;
 class RunningConfigTest {
     private static final String TAGS = "org.pinion.informer.tags";
     private static final String REST = "org.pinion.api.restapi";
+    private static final String GATEWAY = "org.pinion.api.gateway";
     private static final String STATELESS = "org.pinion.pintracker.stateless";
     private static final String MAP = "org.pinion.pintracker.map";
 
@@ -61,13 +62,22 @@ class RunningConfigTest {
     private final FakeFramework framework = new FakeFramework();
     private final List<ClusterConfig> offered = new ArrayList<>();
     private final Set<String> installed = new TreeSet<>(Set.of(
-            STATELESS, MAP, "org.pinion.monitor.pubsubmon", "org.pinion.monitor.other", "org.pinion.allocator.mine"));
+            STATELESS,
+            MAP,
+            "org.pinion.monitor.pubsubmon",
+            "org.pinion.monitor.other",
+            "org.pinion.allocator.mine",
+            GATEWAY,
+            "org.pinion.informer.numpin"));
     /** Why APIs cannot listen, by name. */
-    private final Map<String, String> deaf = new HashMap<>();
+    private final Map<String, String> listenerFailures = new HashMap<>();
 
     private final List<String> order = new ArrayList<>();
     private PeerSecrets secrets;
     private String failure = "";
+    private boolean delivered = true;
+    /** Sections whose components throw when they are changed. */
+    private final Set<String> refusing = new TreeSet<>();
 
     private RunningConfig start(PeerDir peer) throws Exception {
         return start(peer, Map.of(), DaemonFlags.NONE);
@@ -79,29 +89,29 @@ class RunningConfigTest {
         secrets = new PeerSecrets(loaded.identity(), new byte[0]);
         ConfigRevision first = ConfigRevision.first(loaded, flags);
         assertThat(first.faults()).isEmpty();
+        SectionPublisher publisher = new SectionPublisher(framework.admin(), secrets, events);
         RunningConfig running = new RunningConfig(
-                first,
-                flags,
-                new RunningConfig.Ends(
-                        new SectionPublisher(framework.admin(), secrets, events), offered::add, new FakePresence()),
-                events);
+                first, flags, new RunningConfig.Targets(publisher, offered::add, new FakeComponents()), events);
         running.start();
         framework
                 .context()
-                .registerService(SynchronousConfigurationListener.class, new ConfigAdminListener(running), null);
+                .registerService(
+                        SynchronousConfigurationListener.class,
+                        new ConfigAdminListener(running, publisher, events),
+                        null);
         framework.changes().clear();
         return running;
     }
 
     /** Components that come and go at once, unless they are to fail. */
-    private final class FakePresence implements ComponentWatch {
+    private final class FakeComponents implements ComponentWatch {
         @Override
         public List<String> pids() {
             return List.copyOf(installed);
         }
 
         @Override
-        public Held come(ActiveSection section, Duration limit) {
+        public Lease awaitActive(ActiveSection section, Duration limit) {
             if (!failure.isEmpty()) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, failure);
             }
@@ -110,17 +120,31 @@ class RunningConfigTest {
         }
 
         @Override
-        public boolean gone(ActiveSection section, Duration limit) {
+        public boolean awaitStopped(ActiveSection section, Duration limit) {
             order.add("-" + section.label());
             return true;
         }
 
         @Override
-        public Listeners listeners() {
-            return new Listeners() {
+        public Reactions record(List<ActiveSection> sections) {
+            return new Reactions() {
                 @Override
-                public Optional<String> failure(String api, Duration limit) {
-                    return Optional.ofNullable(deaf.get(api));
+                public boolean awaitDelivery(Duration limit) {
+                    return delivered;
+                }
+
+                @Override
+                public List<String> refusals() {
+                    return sections.stream()
+                            .map(ActiveSection::label)
+                            .filter(refusing::contains)
+                            .map(label -> label + " refused the change")
+                            .toList();
+                }
+
+                @Override
+                public Optional<String> listenerFailure(String api, Duration limit) {
+                    return Optional.ofNullable(listenerFailures.get(api));
                 }
 
                 @Override
@@ -291,8 +315,8 @@ class RunningConfigTest {
                 .anyMatch(line -> line.startsWith("cluster.peername: ") && line.endsWith("\"bob\", applied at once"))
                 .contains(
                         "cluster.secret: changed, needs a restart of the peer",
-                        "api.pinsvcapi: goes, applied at once",
-                        "informer.numpin: comes, applied at once",
+                        "api.pinsvcapi: removed, applied at once",
+                        "informer.numpin: added, applied at once",
                         "datastore: [pebble] -> [rocksdb], needs a restart of the peer",
                         "informer.tags.tags: {\"group\":\"default\"} -> {\"group\":\"new\"}, applied at once")
                 .hasSize(6);
@@ -441,7 +465,7 @@ class RunningConfigTest {
         RunningConfig running = start(PeerDir.fresh(dir), Map.of("CLUSTER_TAGS_METRICTTL", "9s"), DaemonFlags.NONE);
 
         assertThatThrownBy(() -> running.set("informer.tags.metric_ttl", "5s"))
-                .hasMessageContaining("CLUSTER_TAGS_METRICTTL decides");
+                .hasMessageContaining("CLUSTER_TAGS_METRICTTL overrides this key");
         framework.update(TAGS, "metric.ttl", "5s");
         assertThat(property(TAGS, "metric.ttl")).isEqualTo("9s");
         assertThat(running.show("informer.tags")).contains("\"metric_ttl\": \"9s\"");
@@ -491,8 +515,95 @@ class RunningConfigTest {
         RunningConfig running = start(PeerDir.fresh(dir));
 
         assertThat(running.set("informer.numpin.metric_ttl", "5s"))
-                .isEqualTo("informer.numpin: comes, applied at once");
+                .isEqualTo("informer.numpin: added, applied at once");
         assertThat(property("org.pinion.informer.numpin", "metric.ttl")).isEqualTo("5s");
+    }
+
+    @Test
+    void anEmptyObjectAddsASectionNullRemovesItAndASaveKeepsEither() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir));
+        String address = "{\"http_listen_multiaddress\":\"/ip4/127.0.0.1/tcp/0\"}";
+
+        assertThat(running.set("informer.numpin", "{}")).isEqualTo("informer.numpin: added, applied at once");
+        assertThat(running.set("informer.numpin", "{}")).isEqualTo("informer.numpin: unchanged");
+        assertThat(running.set("api.gateway", address)).isEqualTo("api.gateway: added, applied at once");
+        assertThat(property("org.pinion.informer.numpin", "metric.ttl")).isEqualTo("10s");
+        assertThat(property(GATEWAY, "read.header.timeout")).isEqualTo("5s");
+        running.save();
+        assertThat(file()).contains("\"gateway\"", "\"numpin\"");
+
+        assertThat(running.set("api.gateway", "null")).isEqualTo("api.gateway: removed, applied at once");
+        assertThat(running.set("api.gateway", "null")).isEqualTo("api.gateway: unchanged");
+        assertThat(framework.configurations()).doesNotContainKey(GATEWAY);
+        assertThat(running.reload()).containsExactly("api.gateway: unsaved change kept");
+        running.save();
+        assertThat(file()).doesNotContain("\"gateway\"");
+    }
+
+    @Test
+    void aSectionWithoutAnInstalledBundleIsNotAdded() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir));
+        installed.remove(GATEWAY);
+
+        assertThatThrownBy(() -> running.set("api.gateway", "{}"))
+                .hasMessageEndingWith("no section api.gateway, and no installed bundle provides it");
+        assertThatThrownBy(() -> running.set("api.gatway", "null")).hasMessageContaining("no section api.gatway");
+    }
+
+    @Test
+    void sectionsThatThePeerNeedsAreNotRemoved() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir).set("informer", "{\"tags\":{}}"));
+
+        assertThatThrownBy(() -> running.set("pin_tracker.stateless", "null"))
+                .hasMessageContaining("cannot run without a section of type pin_tracker; cluster:swap");
+        for (String section : List.of("cluster", "consensus.crdt", "datastore.pebble", "ipfs_connector.ipfshttp")) {
+            assertThatThrownBy(() -> running.set(section, "null")).hasMessageContaining(section + " cannot be removed");
+        }
+        assertThatThrownBy(() -> running.set("informer.tags", "null")).hasMessageContaining("at least one");
+        assertThat(framework.changes()).isEmpty();
+    }
+
+    @Test
+    void nullResetsKeysThatAFileMustNotOmit() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir));
+        running.set("informer.disk.metric_ttl", "1m");
+        running.set("cluster.connection_manager", "{\"high_water\":50,\"low_water\":20}");
+
+        assertThat(running.set("informer.disk.metric_ttl", "null")).contains("\"1m0s\" -> \"30s\"");
+        assertThat(running.set("cluster.connection_manager", "null")).contains("50 -> 400", "20 -> 100");
+        running.save();
+        assertThat(new PeerFiles().check(dir, Map.of())).isEmpty();
+    }
+
+    @Test
+    void aChangeThatOneComponentRefusesIsRolledBackForAll() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        RunningConfig running = start(peer);
+        String before = running.show("");
+        refusing.addAll(List.of("informer.tags", "informer.numpin"));
+
+        assertThatThrownBy(() -> running.set("informer.numpin", "{}")).hasMessageContaining("numpin refused");
+        framework.update(TAGS, "metric.ttl", "8s");
+        peer.set("informer/tags/metric_ttl", "\"7s\"")
+                .set("api/restapi/basic_auth_credentials", "{\"u\":\"tea\"}")
+                .set("api/pinsvcapi", "");
+        assertThatThrownBy(running::reload)
+                .hasMessage("informer.tags refused the change; the previous configuration stays in force");
+
+        assertThat(running.show("")).isEqualTo(before);
+        assertThat(property(TAGS, "metric.ttl")).isEqualTo("30s");
+        assertThat(secrets.value(REST, "basic_auth_credentials")).isEmpty();
+        assertThat(framework.configurations())
+                .containsKey("org.pinion.api.pinsvcapi")
+                .doesNotContainKey("org.pinion.informer.numpin");
+    }
+
+    @Test
+    void aChangeThatComponentsHaveNotProcessedInTimeSaysSo() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir));
+        delivered = false;
+
+        assertThat(running.set("informer.tags.metric_ttl", "1m")).contains("have not applied the change after 30 s");
     }
 
     @Test
@@ -512,7 +623,7 @@ class RunningConfigTest {
         running.set("pin_tracker.stateless.concurrent_pins", "12");
 
         assertThat(running.swap("pintracker", "map"))
-                .startsWith("pin_tracker.maptracker runs in the place of pin_tracker.stateless");
+                .startsWith("pin_tracker.maptracker replaced pin_tracker.stateless");
         assertThat(order).containsExactly("+pin_tracker.maptracker", "-pin_tracker.stateless", "held");
         assertThat(framework.configurations()).containsKey(MAP).doesNotContainKey(STATELESS);
         assertThat(running.show("pin_tracker")).contains("maptracker").doesNotContain("stateless");
@@ -544,7 +655,7 @@ class RunningConfigTest {
         failure = "pin_tracker.maptracker does not start: it broke";
 
         assertThatThrownBy(() -> running.swap("pintracker", "map"))
-                .hasMessage("pin_tracker.stateless stays in its place: " + failure);
+                .hasMessage("pin_tracker.stateless stays active: " + failure);
         assertThat(framework.configurations()).containsKey(STATELESS).doesNotContainKey(MAP);
         assertThat(running.show("pin_tracker")).contains("stateless").doesNotContain("maptracker");
         assertThatThrownBy(() -> running.swap("monitor", "other")).hasMessageContaining("monitor.pubsubmon stays");
@@ -557,10 +668,11 @@ class RunningConfigTest {
 
         assertThatThrownBy(() -> running.swap("consensus", "raft")).hasMessageContaining("state export");
         assertThatThrownBy(() -> running.swap("datastore", "mvstore")).hasMessageContaining("state export");
-        assertThatThrownBy(() -> running.swap("informer", "disk")).hasMessageContaining("several of type informer");
+        assertThatThrownBy(() -> running.swap("informer", "disk"))
+                .hasMessageContaining("several components of type informer");
         assertThatThrownBy(() -> running.swap("pintracker", "best"))
                 .hasMessage("no bundle provides pintracker best; installed: map, stateless");
-        assertThatThrownBy(() -> running.swap("pintracker", "stateless")).hasMessageContaining("runs already");
+        assertThatThrownBy(() -> running.swap("pintracker", "stateless")).hasMessageContaining("is already active");
         assertThatThrownBy(() -> running.swap("engine", "x")).hasMessageContaining("no type engine");
     }
 
@@ -581,10 +693,10 @@ class RunningConfigTest {
     void theAnswerTellsWhenAnApiCannotListenAsItsSectionSaysNow() throws Exception {
         RunningConfig running = start(PeerDir.fresh(dir));
         assertThat(running.set("api.restapi.idle_timeout", "3m")).endsWith("component started again");
-        deaf.put("restapi", "listen /ip4/127.0.0.1/tcp/9094: count is there with another idle_timeout");
+        listenerFailures.put("restapi", "listen /ip4/127.0.0.1/tcp/9094: count is there with another idle_timeout");
         assertThat(running.set("api.restapi.idle_timeout", "4m"))
-                .endsWith("component started again, but its listeners cannot be opened: listen /ip4/127.0.0.1/tcp/9094:"
-                        + " count is there with another idle_timeout; they are tried again");
+                .endsWith("api.restapi cannot open its listeners and keeps retrying: listen /ip4/127.0.0.1/tcp/9094:"
+                        + " count is there with another idle_timeout");
         assertThat(running.set("api.restapi.cors_allow_credentials", "false")).doesNotContain("listeners");
     }
 

@@ -39,7 +39,7 @@ import org.pinion.itests.testkit.TestPeer;
 /** The configuration of a running peer, changed in each of the ways that there are, seen where it counts. */
 class LiveConfigTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
-    private static final String RELOADED = "configuration read again";
+    private static final String RELOADED = "configuration reloaded";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
@@ -194,7 +194,7 @@ class LiveConfigTest {
         Path log = Files.createSymbolicLink(folder.resolve("access.log"), folder.resolve("missing/access.log"));
         String reason = "http_log_file " + log + " cannot be written";
         assertThat(done("cluster:config-set api.restapi.http_log_file " + log))
-                .contains("but its listeners cannot be opened: " + reason);
+                .contains("cannot open its listeners and keeps retrying: " + reason);
         assertThat(done("cluster:components")).containsPattern("api +restapi .*failed.*" + Pattern.quote(reason));
         assertThat(ComponentRows.of(peer).row("api", "restapi").path("state").asText())
                 .isEqualTo("failed");
@@ -214,7 +214,7 @@ class LiveConfigTest {
         done("config:edit org.pinion.config.cluster; config:property-set replication.factor.min 5; config:update");
         until("the log names file, key, value and range", () -> {
             String log = peer.log();
-            boolean told = log.contains("change of org.pinion.config.cluster refused, the old values are back: "
+            boolean told = log.contains("change of org.pinion.config.cluster refused, previous values restored: "
                     + peer.folder().resolve("service.json") + ": cluster.replication_factor_min = 5: must be ");
             return told ? "" : log;
         });
@@ -255,7 +255,7 @@ class LiveConfigTest {
         done("cluster:config-reload --discard");
         Program.Result environment = shell("cluster:config-set cluster.peername alice");
         assertThat(environment.exitCode()).isEqualTo(1);
-        assertThat(environment.err() + environment.out()).contains("CLUSTER_PEERNAME decides");
+        assertThat(environment.err() + environment.out()).contains("CLUSTER_PEERNAME overrides this key");
         Program.Result wrong = shell("cluster:config-set informer.disk.metric_ttl soon");
         assertThat(wrong.exitCode()).isEqualTo(1);
         assertThat(wrong.err() + wrong.out())
@@ -301,7 +301,7 @@ class LiveConfigTest {
         cluster.awaitStatus(peer, before, "pinned", 2);
 
         assertThat(done("cluster:swap pintracker map"))
-                .contains("pin_tracker.maptracker runs in the place of pin_tracker.stateless");
+                .contains("pin_tracker.maptracker replaced pin_tracker.stateless");
         cluster.awaitStatus(peer, before, "pinned", 2);
         cluster.awaitStatus(peer, pinned("with the map"), "pinned", 2);
         assertThat(done("cluster:config-show pin_tracker"))
@@ -337,7 +337,7 @@ class LiveConfigTest {
                     .putObject("station")
                     .put("id", 7);
         });
-        assertThat(done("cluster:config-reload")).contains("informer.weather: comes");
+        assertThat(done("cluster:config-reload")).contains("informer.weather: added");
         assertThat(done("config:list '(service.pid=org.pinion.informer.weather)'"))
                 .contains("station.id = 7");
         done("cluster:config-set informer.weather.station.id 8");
@@ -354,6 +354,6 @@ class LiveConfigTest {
         assertThat(peer.folder().resolve("service.json.old.0")).exists();
         assertThat(peer.service("config", "check").expectSuccess()).contains("informer.weather");
         peer.changeConfiguration(json -> ((ObjectNode) json.get("informer")).remove("weather"));
-        assertThat(done("cluster:config-reload")).contains("informer.weather: goes");
+        assertThat(done("cluster:config-reload")).contains("informer.weather: removed");
     }
 }

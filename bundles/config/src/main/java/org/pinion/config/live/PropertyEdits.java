@@ -31,44 +31,20 @@ import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.ValueType;
 
-/** Brings changes, which come as texts or as component properties, into a document. */
-final class ConfigEdits {
-    private ConfigEdits() {}
+/** Translates edited Config Admin properties back into the keys of service.json. */
+final class PropertyEdits {
+    private PropertyEdits() {}
 
     /**
-     * A value as somebody typed it: JSON, or the plain text of a duration, a text, an address, or items with commas.
-     *
-     * @return null for {@code null}, which takes the key away
-     * @throws IllegalArgumentException if it cannot be a value of that key
+     * What a document needs for a key to have its default: null to omit the key, or the default itself where an omitted key
+     * means zero, as in IPFS Cluster.
      */
-    static @Nullable Object parse(ValueType kind, String text) {
-        String plain = text.strip();
-        if (plain.equals("null")) {
-            return null;
-        }
-        Object value = plain.startsWith("\"") || plain.startsWith("[") || plain.startsWith("{")
-                ? Objects.requireNonNull(JsonTree.parseValue(plain))
-                : typed(kind, plain);
-        kind.fromJson(value); // where the reference silently takes the default for a bad text, a change is refused
-        return value;
+    static @Nullable Object reset(SettingKey key) {
+        return key.missing() == SettingKey.Missing.ZERO ? key.kind().toJson(key.fallback()) : null;
     }
 
-    private static Object typed(ValueType kind, String text) {
-        return switch (kind) {
-            case TEXT_MAP, LIST_MAP, OBJECT_LIST -> throw new IllegalArgumentException("must be " + kind.words());
-            case INT, UINT, FLOAT, BOOL -> {
-                try {
-                    yield kind.fromEnvironment(text);
-                } catch (IllegalArgumentException e) {
-                    throw new IllegalArgumentException("must be " + kind.words(), e);
-                }
-            }
-            default -> kind.fromEnvironment(text);
-        };
-    }
-
-    /** A value of a key that no schema knows: JSON if it is, else a text. */
-    static @Nullable Object parseUnknown(String text) {
+    /** The value of a key without a schema: JSON if the text is valid JSON, otherwise the text. */
+    static @Nullable Object jsonOrText(String text) {
         try {
             return JsonTree.parseValue(text.strip());
         } catch (IllegalArgumentException e) {
@@ -77,21 +53,21 @@ final class ConfigEdits {
     }
 
     /**
-     * Brings changed properties of a component into the document.
+     * Applies the changed properties of a section to the document.
      *
-     * @param before what the properties were
+     * @param before the properties as they were published
      * @param loaded for environment variables
-     * @throws IllegalArgumentException if one cannot be changed, with key, value and reason
+     * @throws IllegalArgumentException if a property cannot be changed, with key, value and reason
      */
     static void apply(
             ConfigDocument document,
-            ActiveSection active,
+            String label,
             Map<String, Object> before,
             Dictionary<String, Object> properties,
             LoadedConfig loaded) {
-        Section section = loaded.schema().find(active.label()).orElse(null);
+        Section section = loaded.schema().find(label).orElse(null);
         if (section == null) {
-            applyUnknown(document, active, before, properties);
+            applyWithoutSchema(document, label, before, properties);
             return;
         }
         for (SettingKey key : section.keys()) {
@@ -99,7 +75,8 @@ final class ConfigEdits {
             String name = section.label() + "." + key.path();
             if (key.secret()) {
                 if (value != null) {
-                    throw new IllegalArgumentException(name + " is a secret: set it in service.json, then reload");
+                    throw new IllegalArgumentException(
+                            name + " is a secret: set it with cluster:config-set or in service.json");
                 }
                 continue;
             }
@@ -107,9 +84,9 @@ final class ConfigEdits {
             if (Objects.deepEquals(value, old)) {
                 continue;
             }
-            refuseFixed(section, key, loaded, name + " = " + shown(value));
+            requireLive(section, key, loaded, name + " = " + shown(value));
             try {
-                Object json = value == null ? null : json(key.kind(), value);
+                Object json = value == null ? reset(key) : json(key.kind(), value);
                 if (json != null) {
                     key.kind().fromJson(json);
                 }
@@ -124,7 +101,7 @@ final class ConfigEdits {
         }
     }
 
-    /** A shell writes a list as one text with commas when it writes back what it did not change. */
+    /** Karaf's shell writes an unchanged list back as one comma-separated text. */
     private static boolean isListOf(@Nullable Object value, @Nullable Object old) {
         return value instanceof String text
                 && old instanceof String[] list
@@ -135,30 +112,28 @@ final class ConfigEdits {
         return value instanceof Object[] list ? Arrays.toString(list) : String.valueOf(value);
     }
 
-    /** Refuses what no change can bring into effect while the process runs. */
-    private static void refuseFixed(Section section, SettingKey key, LoadedConfig loaded, String change) {
-        refuseVariable(section, key, loaded, change);
+    /** Refuses a change that cannot take effect in a running peer. */
+    private static void requireLive(Section section, SettingKey key, LoadedConfig loaded, String change) {
+        requireNoVariable(section, key, loaded, change);
         if (!key.applies().isLive()) {
-            throw new IllegalArgumentException(change + ": " + key.applies().words() + "; it is set in service.json");
+            throw new IllegalArgumentException(
+                    change + ": " + key.applies().words() + "; set it with cluster:config-set or in service.json");
         }
     }
 
-    /** Refuses what an environment variable decides. */
-    static void refuseVariable(Section section, SettingKey key, LoadedConfig loaded, String change) {
+    /** Refuses a change of a key that an environment variable overrides. */
+    static void requireNoVariable(Section section, SettingKey key, LoadedConfig loaded, String change) {
         String variable = loaded.variable(section, key);
         if (!variable.isEmpty()) {
             throw new IllegalArgumentException(change + ": the environment variable " + variable
-                    + " decides; take it away and start the peer again");
+                    + " overrides this key; unset it and restart the peer");
         }
     }
 
-    private static void applyUnknown(
-            ConfigDocument document,
-            ActiveSection active,
-            Map<String, Object> before,
-            Dictionary<String, Object> properties) {
+    private static void applyWithoutSchema(
+            ConfigDocument document, String label, Map<String, Object> before, Dictionary<String, Object> properties) {
         Map<String, String> paths = new LinkedHashMap<>();
-        Map<?, ?> json = document.section(active.label());
+        Map<?, ?> json = document.section(label);
         if (json != null) {
             paths("", json, paths);
         }
@@ -167,12 +142,12 @@ final class ConfigEdits {
             names.add(all.nextElement());
         }
         for (String name : names) {
-            boolean ours = name.equals(ActiveSection.SECTION) || name.equals(SectionPublisher.SECRETS);
+            boolean internal = name.equals(ActiveSection.SECTION) || name.equals(SectionPublisher.SECRETS);
             Object value = properties.get(name);
             Object old = before.get(name);
-            if (!ours && !SectionPublisher.isForeign(name) && !Objects.deepEquals(value, old)) {
+            if (!internal && !SectionPublisher.isFrameworkProperty(name) && !Objects.deepEquals(value, old)) {
                 String path = paths.getOrDefault(name, name.replace('.', '_'));
-                document.set(active.label(), path, value == null ? null : like(old, value));
+                document.set(label, path, value == null ? null : convertLike(old, value));
             }
         }
     }
@@ -188,18 +163,18 @@ final class ConfigEdits {
         });
     }
 
-    /** A shell knows texts only: the type stays what it was. */
-    private static Object like(@Nullable Object old, Object value) {
+    /** Karaf's shell sets only texts, so a value is converted to the type of its predecessor. */
+    private static Object convertLike(@Nullable Object old, Object value) {
         if (value instanceof String text && old instanceof String[]) {
             return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
         }
         if (value instanceof String text && !(old instanceof String) && old != null) {
-            return Objects.requireNonNullElse(parseUnknown(text), text);
+            return Objects.requireNonNullElse(jsonOrText(text), text);
         }
         return value instanceof Object[] list ? Arrays.asList(list) : json(ValueType.TEXT, value);
     }
 
-    /** Property values come typed from us, as texts from the shell. */
+    /** Published properties are typed, and those from Karaf's shell are texts. */
     private static Object json(ValueType kind, Object value) {
         if (value instanceof Object[] array) {
             List<?> items = Arrays.asList(array);

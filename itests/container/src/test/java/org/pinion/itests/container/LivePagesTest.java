@@ -1,0 +1,121 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Runs every example of the pages about live configuration and hot swap in a peer with default settings. */
+class LivePagesTest {
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final int GATEWAY_PORT = TestPeer.freePort();
+
+    @TempDir
+    static Path home;
+
+    private static TestPeer peer;
+
+    @BeforeAll
+    static void start() throws IOException {
+        peer = new TestPeer("reader", home.resolve(".ipfs-cluster"))
+                .initUnhurried(TestCluster.SECRET, json -> {})
+                .with("CLUSTER_GATEWAY_HTTPLISTENMULTIADDRESS", "/ip4/127.0.0.1/tcp/" + GATEWAY_PORT);
+        StationInformer.deploy("weather", true, home, peer.folder().resolve("deploy"));
+        StationInformer.deploy("tide", false, home, peer.folder().resolve("deploy"));
+        peer.start();
+        Await.until(
+                "the deployed informers are installed",
+                LIMIT,
+                () -> {
+                    String listed = shell("cluster:components informer").out();
+                    return listed.contains("weather") && listed.contains("tide") ? "" : "not yet: " + listed;
+                },
+                peer::log);
+    }
+
+    @AfterAll
+    static void stop() {
+        peer.close();
+    }
+
+    private static Program.Result shell(String line) {
+        return peer.service("shell", "-c", line);
+    }
+
+    @Test
+    void theExamplesOfLiveConfigurationDoWhatThePageSays() throws Exception {
+        Map<String, String> environment = Map.of("HOME", home.toString(), "PID", Long.toString(peer.pid()));
+        for (PageExample example : PageExample.of("operate/live-configuration.md")) {
+            if (example.prompt().equals(PageExample.BASH)) {
+                example.runInBash(environment, home);
+            } else {
+                example.runIn(peer);
+            }
+            if (example.command().endsWith("api.gateway '{}'")) {
+                assertThat(Rest.send("GET", GATEWAY_PORT, "/ipfs/bafkqablmmf2gk4q"))
+                        .isEqualTo(new Rest.Answer(200, "later"));
+            } else if (example.command().endsWith("api.gateway null")) {
+                Await.until("the gateway is closed", LIMIT, () -> gatewayListens() ? "it listens" : "", peer::log);
+            }
+        }
+
+        assertThat(home.resolve("weather.txt")).as("after the refusal").hasContent("7");
+        shell("config:edit org.pinion.informer.weather; config:property-set station.id 0; config:update")
+                .expectSuccess();
+        Await.until(
+                "config:update is refused",
+                LIMIT,
+                () -> peer.log().contains("previous values restored: informer.weather refused") ? "" : "not logged",
+                peer::log);
+        assertThat(home.resolve("weather.txt")).hasContent("7");
+        assertThat(shell("cluster:config-show informer.weather").out()).contains("\"id\": 7");
+    }
+
+    private static boolean gatewayListens() throws InterruptedException {
+        try {
+            return Rest.send("GET", GATEWAY_PORT, "/").status() > 0;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    @Test
+    void aComponentWithoutModifiedRefusesByFailingToActivate() {
+        shell("cluster:config-set informer.tide.station.id 3").expectSuccess();
+
+        Program.Result refused = shell("cluster:config-set informer.tide.station.id 0");
+
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.err()).contains("informer.tide refused the change", "there is no station 0");
+        assertThat(home.resolve("tide.txt")).hasContent("3");
+    }
+
+    @Test
+    void theExamplesOfHotSwapDoWhatThePageSays() throws IOException {
+        PageExample.of("operate/hot-swap.md").forEach(example -> example.runIn(peer));
+    }
+}
