@@ -44,6 +44,7 @@ import org.osgi.service.component.runtime.dto.ReferenceDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpListening;
 
 /**
@@ -212,7 +213,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
                     failed(
                             description.name,
                             String.valueOf(one.failure),
-                            silentApis.contains(description.name) || !ready);
+                            !ready || (silentApis.contains(description.name) && opensListeners(description)));
                 } else if (one.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
                     waiting.add(description.name + " needs " + names(description, one.unsatisfiedReferences));
                 }
@@ -224,6 +225,12 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
                 tellWaiting(waiting);
             }
         }
+    }
+
+    /** A component that only contributes endpoints to another API never reports listeners. */
+    private static boolean opensListeners(ComponentDescriptionDTO description) {
+        return description.serviceInterfaces != null
+                && Arrays.asList(description.serviceInterfaces).contains(HttpApi.class.getName());
     }
 
     /** Whether the peer was ready once. */

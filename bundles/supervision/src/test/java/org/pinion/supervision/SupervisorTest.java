@@ -160,6 +160,20 @@ class SupervisorTest {
     }
 
     @Test
+    void anApiSectionWithoutListenersMayFailOnceThePeerIsReady() {
+        supervisor.healthReady(health());
+        ComponentConfigurationDTO api = component(REST, REST, ComponentConfigurationDTO.FAILED_ACTIVATION);
+        api.description.serviceInterfaces = new String[] {"org.example.Endpoints"};
+        supervisor.runtimeChanged(runtime());
+        assertThat(framework.stopped()).isFalse();
+
+        api.description.serviceInterfaces = new String[] {"org.pinion.spi.http.HttpApi"};
+        api.failure = "another reason";
+        supervisor.runtimeChanged(runtime());
+        assertThat(framework.stopped()).isTrue();
+    }
+
+    @Test
     void anApiThatListensIsFine() {
         supervisor.listening(new HttpListening("restapi", List.of(), Optional.empty()));
 
