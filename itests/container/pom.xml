@@ -16,9 +16,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Its tests wait more than they work. -->
     <forkCount>2</forkCount>
-    <!-- A fork that is used again gets its next class on standard input, and stopped hearing after a stock Karaf ran. -->
     <reuseForks>false</reuseForks>
-    <pax.exam.version>4.14.0</pax.exam.version>
   </properties>
 
   <dependencies>
@@ -27,7 +25,7 @@
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A Karaf that is not ours, and what it needs to be driven by a test; all of it also runs without a network. -->
+    <!-- Karaf as Apache publishes it. -->
     <dependency>
       <groupId>org.apache.karaf</groupId>
       <artifactId>apache-karaf</artifactId>
@@ -40,62 +38,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-container-karaf</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-extender-service</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-inject</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Never used by a test, but part of what its other half installs. -->
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-invoker-junit</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.inject</groupId>
-      <artifactId>jakarta.inject-api</artifactId>
-      <version>1.0.5</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.servicemix.bundles</groupId>
-      <artifactId>org.apache.servicemix.bundles.hamcrest</artifactId>
-      <version>1.3_1</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.servicemix.bundles</groupId>
-      <artifactId>org.apache.servicemix.bundles.junit</artifactId>
-      <version>4.13.2_1</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-features</artifactId>
-      <version>${pax.exam.version}</version>
-      <type>xml</type>
-      <scope>test</scope>
     </dependency>
     <!-- Makes bundles of released samples. -->
     <dependency>
@@ -145,7 +87,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <org.slf4j.simpleLogger.log.org.ops4j>error</org.slf4j.simpleLogger.log.org.ops4j>
             <pinion.version>${project.version}</pinion.version>
             <pinion.karaf.version>${karaf.version}</pinion.karaf.version>
             <!-- Components are built by the Maven that runs this build, from the artifacts that it has. -->

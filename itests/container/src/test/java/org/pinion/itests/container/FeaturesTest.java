@@ -16,20 +16,26 @@ package org.pinion.itests.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
 
-/** Features go and come in the running peer, from what the distribution brought. */
+/** Features are uninstalled and installed in a running peer, from the repository of the distribution. */
 class FeaturesTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String FEATURE = "pinion-api-ipfsproxy";
@@ -65,7 +71,41 @@ class FeaturesTest {
             awaitInstalled(peer, features -> features.contains(FEATURE));
             assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).isEqualTo(before);
             assertThat(bundles(peer)).isEqualTo(bundles);
+
+            aFeatureThatOthersNeedIsRefusedAsThePageShows(peer);
         }
+    }
+
+    private static void aFeatureThatOthersNeedIsRefusedAsThePageShows(TestPeer peer) throws IOException {
+        Program.Result refused =
+                peer.service("shell", "-c", "feature:uninstall -v pinion-api-server/" + Maven.version());
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.err()).contains("cannot uninstall pinion-api-server", FEATURE, "pinion-api-restapi");
+
+        PageExample.of("deploy/karaf.md").stream()
+                .filter(example -> example.prompt().equals(PageExample.PINION))
+                .forEach(example -> example.runIn(peer));
+
+        assertThat(shell(peer, "feature:list -i")).contains("pinion-api-kuborpc", "pinion-api-gateway");
+    }
+
+    @Test
+    void everyFeatureHasADescriptionOfItsOwn() throws Exception {
+        NodeList features = DocumentBuilderFactory.newDefaultInstance()
+                .newDocumentBuilder()
+                .parse(new File("../../features/src/main/feature/features.xml"))
+                .getDocumentElement()
+                .getChildNodes();
+        List<String> descriptions = new ArrayList<>();
+        for (int i = 0; i < features.getLength(); i++) {
+            if (features.item(i) instanceof Element feature) {
+                assertThat(feature.getAttribute("description"))
+                        .as("the description of %s", feature.getAttribute("name"))
+                        .isNotBlank();
+                descriptions.add(feature.getAttribute("description"));
+            }
+        }
+        assertThat(descriptions).isNotEmpty().doesNotHaveDuplicates();
     }
 
     private static void proxyAt(ObjectNode json, int port) {

@@ -13,162 +13,191 @@
  */
 package org.pinion.itests.container;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.configureConsole;
-import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.doNotModifyLogConfiguration;
-import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.editConfigurationFilePut;
-import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.karafDistributionConfiguration;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.ops4j.pax.exam.CoreOptions;
-import org.ops4j.pax.exam.Option;
-import org.ops4j.pax.exam.TestContainer;
-import org.ops4j.pax.exam.spi.PaxExamRuntime;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Children;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/**
- * The feature {@code pinion-minimal} in a Karaf as Apache publishes it, with everything that comes in it. It is installed when
- * that Karaf runs already, as by a command of its shell: bundles come one by one then.
- */
+/** Follows the recipe of {@code docs/deploy/karaf.md}, word for word, with Karaf as Apache publishes it. */
 class StockKarafTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration START = Duration.ofSeconds(150);
-    private static final String CONTENT = "bafkqaaa";
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final String PROMPT = PageExample.KARAF;
 
     @TempDir
-    static Path folder;
+    Path home;
 
-    private static TestPeer peer;
-    private static TestContainer karaf;
+    private final int apiPort = TestPeer.freePort();
+    private @Nullable Process karaf;
 
-    @BeforeAll
-    static void start() throws IOException {
-        peer = new TestPeer("guest", folder.resolve("peer")).init(TestCluster.SECRET, json -> {});
-        TestContainer container = PaxExamRuntime.createContainer(PaxExamRuntime.createTestSystem(options()));
-        container.start();
-        karaf = container;
-        install("pinion-minimal");
-    }
-
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() throws InterruptedException {
         if (karaf != null) {
-            karaf.stop();
+            karaf.descendants().forEach(ProcessHandle::destroyForcibly);
+            karaf.destroyForcibly().waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
     @Test
-    void aPeerRunsInAKarafThatIsNotOurs() {
+    void theRecipeGivesAReadyPeerWithTheClusterCommands() throws Exception {
+        Map<String, String> environment = environment();
+        unpackKaraf();
+
+        for (PageExample example : PageExample.of("deploy/karaf.md")) {
+            if (example.command().endsWith("/bin/karaf\"")) {
+                start(example.command(), environment);
+            } else if (example.prompt().equals(PageExample.BASH)) {
+                example.runInBash(environment, home);
+            } else if (example.prompt().equals(PROMPT)) {
+                type(example);
+            }
+            if (example.command().startsWith("feature:install pinion-minimal")) {
+                awaitResponse("/health/ready", "");
+            }
+        }
+
+        awaitResponse("/pins/bafkqaaa", "\"status\":\"pinned\"");
+        aComponentRefusesAChange();
+
+        List<String> refusal = List.of("cannot uninstall pinion-api-restapi: it is needed by pinion-minimal");
+        type(new PageExample(PROMPT, "feature:uninstall pinion-api-restapi", refusal));
+        type(new PageExample(PROMPT, "feature", List.of()));
+        type(new PageExample(PROMPT, "uninstall pinion-api-restapi", refusal));
+    }
+
+    /** The component runtime of a stock Karaf words its log differently from the distribution's. */
+    private void aComponentRefusesAChange() throws IOException {
+        StationInformer.deploy("weather", true, home, home.resolve("karaf/deploy"));
+        awaitResponse("/health/components", "weather");
+        type(new PageExample(PROMPT, "cluster:config-set informer.weather.station.id 7", List.of("added")));
+        type(new PageExample(PROMPT, "cluster:config-set informer.weather.station.id 0", List.of("no station 0")));
+        assertThat(home.resolve("weather.txt")).hasContent("7");
+    }
+
+    /** The folders that the recipe names, and free ports on loopback instead of the default ones. */
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>();
+        environment.put("HOME", home.toString());
+        // The programs' class archive would otherwise be made again in the new home folder.
+        environment.put(
+                "XDG_CACHE_HOME", System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"));
+        environment.put("KARAF", home.resolve("karaf").toString());
+        environment.put("PINION", Program.distribution().toString());
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("EXTRA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.home=" + home);
+        environment.put("CLUSTER_RESTAPI_HTTPLISTENMULTIADDRESS", loopback(apiPort));
+        environment.put("CLUSTER_LISTENMULTIADDRESS", loopback(TestPeer.freePort()));
+        environment.put("CLUSTER_EMBEDDED_LISTENMULTIADDRESSES", loopback(TestPeer.freePort()));
+        environment.put("CLUSTER_KUBORPC_LISTENMULTIADDRESS", loopback(TestPeer.freePort()));
+        environment.put("CLUSTER_PINSVCAPI_HTTPLISTENMULTIADDRESS", loopback(TestPeer.freePort()));
+        environment.put("CLUSTER_EMBEDDED_ROUTING", "none");
+        environment.put("CLUSTER_PORTMAPPING", "false");
+        environment.put("CLUSTER_MDNSINTERVAL", "0s");
+        return environment;
+    }
+
+    private static String loopback(int port) {
+        return "/ip4/127.0.0.1/tcp/" + port;
+    }
+
+    /** Karaf is changed only so that it uses free ports on loopback and no remote repository. */
+    private void unpackKaraf() throws IOException {
+        Path folder = Files.createDirectories(home.resolve("karaf"));
+        Program.script(LIMIT, Map.of(), folder, "tar -xzf '" + Maven.karaf() + "' --strip-components=1")
+                .expectSuccess();
+        append("org.apache.karaf.shell.cfg", "sshHost = 127.0.0.1\nsshPort = " + TestPeer.freePort());
+        append(
+                "org.apache.karaf.management.cfg",
+                "rmiRegistryPort = " + TestPeer.freePort() + "\nrmiServerPort = " + TestPeer.freePort());
+        Path maven = folder.resolve("etc/org.ops4j.pax.url.mvn.cfg");
+        Files.writeString(maven, Files.readString(maven).replaceAll("(?m)\\\\\\n +https://[^,\\n]*(, )?", ""));
+    }
+
+    private void append(String file, String lines) throws IOException {
+        Files.writeString(home.resolve("karaf/etc").resolve(file), "\n" + lines + "\n", StandardOpenOption.APPEND);
+    }
+
+    private void start(String command, Map<String, String> environment) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", command)
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve("console.txt").toFile());
+        builder.environment().putAll(environment);
+        karaf = Children.register(builder.start());
+        // The console opens before Karaf has installed its own features.
         Await.until(
-                "the peer is ready",
+                "Karaf has booted",
                 LIMIT,
-                () -> peer.get("/health/ready").status() == 200
+                () -> read("karaf/data/log/karaf.log").contains("| Done.")
+                                && console().contains(PROMPT)
                         ? ""
-                        : peer.get("/health/ready").body(),
-                StockKarafTest::log);
+                        : "not yet",
+                this::logs);
+    }
 
-        assertThat(peer.ctlJson("id").path("id").asText()).isEqualTo(peer.id());
-
-        peer.ctl("pin", "add", CONTENT).expectSuccess();
+    /** Types a command, waits for its end, and checks what was printed. */
+    private void type(PageExample example) throws IOException {
+        if (karaf == null) {
+            throw new AssertionError("the recipe has not started Karaf before: " + example.command());
+        }
+        int begin = console().length();
+        // The console redraws its prompt while it reads, so a second command marks the end of the first.
+        karaf.getOutputStream().write((example.command() + "\necho 'fini'shed\n").getBytes(UTF_8));
+        karaf.getOutputStream().flush();
         Await.until(
-                "the content is pinned",
+                example.command(),
+                LIMIT,
+                () -> console().substring(begin).contains("finished") ? "" : "running",
+                this::logs);
+        String printed = console().substring(begin).replaceFirst(Pattern.quote(example.command()), "");
+        assertThat(printed).as(example.command()).containsPattern(example.expected());
+        if (example.output().isEmpty()) {
+            assertThat(printed).doesNotContain("Error", "not found");
+        }
+    }
+
+    private void awaitResponse(String path, String text) {
+        Await.until(
+                "GET " + path,
                 LIMIT,
                 () -> {
-                    String status = peer.ctlJson("status", CONTENT).toString();
-                    return status.contains("\"status\":\"pinned\"") ? "" : status;
+                    Rest.Answer answer = Rest.send("GET", apiPort, path);
+                    return answer.status() == 200 && answer.body().contains(text) ? "" : answer.toString();
                 },
-                StockKarafTest::log);
+                this::logs);
     }
 
-    private static Option[] options() {
-        return new Option[] {
-            karafDistributionConfiguration()
-                    .frameworkUrl(Maven.karaf().toUri().toString())
-                    .karafVersion(Maven.karafVersion())
-                    .unpackDirectory(folder.resolve("karaf").toFile())
-                    .useDeployFolder(false),
-            CoreOptions.systemTimeout(START.toMillis()),
-            doNotModifyLogConfiguration(),
-            configureConsole().ignoreLocalConsole().ignoreRemoteShell(),
-            port("etc/org.apache.karaf.shell.cfg", "sshPort"),
-            port("etc/org.apache.karaf.management.cfg", "rmiRegistryPort"),
-            port("etc/org.apache.karaf.management.cfg", "rmiServerPort"),
-            // What docs/operating.md tells users to do, with this build's distribution as the Maven repository.
-            editConfigurationFilePut(
-                    "etc/custom.system.properties", "pinion.dir", peer.folder().toString()),
-            editConfigurationFilePut(
-                    "etc/org.ops4j.pax.url.mvn.cfg",
-                    "org.ops4j.pax.url.mvn.defaultRepositories",
-                    repositories(
-                            "system.repository", "${karaf.home.uri}${karaf.default.repository}",
-                            "pinion",
-                                    Program.distribution()
-                                            .resolve("system")
-                                            .toUri()
-                                            .toString(),
-                            "local", Maven.repository().toUri().toString())),
-            editConfigurationFilePut("etc/org.ops4j.pax.url.mvn.cfg", "org.ops4j.pax.url.mvn.repositories", ""),
-        };
+    /** What the console has printed, without its colours. */
+    private String console() {
+        return read("console.txt").replaceAll("\\e\\[[0-9;?]*[a-zA-Z]", "");
     }
 
-    private static Option port(String file, String key) {
-        return editConfigurationFilePut(file, key, Integer.toString(TestPeer.freePort()));
+    private String logs() {
+        return console() + read("karaf/data/log/karaf.log");
     }
 
-    private static String repositories(String... namesAndUrls) {
-        StringBuilder all = new StringBuilder();
-        for (int i = 0; i < namesAndUrls.length; i += 2) {
-            all.append(i == 0 ? "" : ", ")
-                    .append(namesAndUrls[i + 1])
-                    .append("@id=")
-                    .append(namesAndUrls[i])
-                    .append("@snapshots");
-        }
-        return all.toString();
-    }
-
-    /** A file in Karaf's {@code deploy/} with a feature of its own that needs ours. */
-    private static void install(String feature) throws IOException {
-        String repository = "mvn:org.pinion/pinion-features/" + Maven.version() + "/xml/features";
-        try (Stream<Path> files = Files.walk(folder.resolve("karaf"), 3)) {
-            Path deploy =
-                    files.filter(file -> file.endsWith("deploy")).findFirst().orElseThrow();
-            Files.writeString(deploy.resolve("pinion.xml"), """
-                    <features name="mine" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
-                      <repository>%s</repository>
-                      <feature name="mine" version="1.0.0" install="auto"><feature>%s</feature></feature>
-                    </features>
-                    """.formatted(repository, feature));
-        }
-    }
-
-    private static String log() {
-        try (Stream<Path> files = Files.walk(folder.resolve("karaf"))) {
-            List<Path> logs =
-                    files.filter(file -> file.endsWith("data/log/karaf.log")).toList();
-            return logs.stream().map(StockKarafTest::read).collect(Collectors.joining("\n"));
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-    }
-
-    private static String read(Path file) {
+    private String read(String name) {
         try {
-            return Files.readString(file);
+            Path file = home.resolve(name);
+            return Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
