@@ -1,0 +1,155 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aQute.bnd.osgi.Builder;
+import aQute.bnd.osgi.Jar;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** The sample {@code greeter} joins and leaves a running peer, and is used by HTTP, ctl and the shell. */
+class DropInEndpointTest {
+    private static final Path SAMPLE = Path.of("samples/greeter");
+    private static final Path SOURCE = SAMPLE.resolve("src/main/java/org/example/greeter/Greeter.java");
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void itsEndpointCommandSettingAndEventWork() throws Exception {
+        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
+            peer.init(TestCluster.SECRET, json -> ((ObjectNode) json.get("api")).putObject("greeter"));
+            Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
+            Path hidden = bundle(deploy.resolve(".greeter.jar"));
+            peer.start();
+            assertThat(peer.post("/greetings/Ada").status()).isEqualTo(404);
+
+            Path dropped = Files.move(hidden, deploy.resolve("greeter.jar"), StandardCopyOption.ATOMIC_MOVE);
+            awaitGreeting(peer, "{\"text\":\"Hello, Ada\"}");
+            assertThat(peer.get("/openapi.json").body()).contains("/greetings/{name}");
+            assertThat(firstEvent(peer)).contains("\"message\":\"Hello, Ada\"");
+
+            assertThat(peer.ctl("greet", "--times", "2", "Ada").expectSuccess()).isEqualTo("Hello, Hello, Ada\n");
+            Program.Result refused = peer.ctl("greet", "nobody");
+            assertThat(refused.exitCode()).isNotZero();
+            assertThat(refused.out() + refused.err()).contains("nobody is not here");
+
+            assertThat(shell(peer, "cluster:config-set api.greeter.salutation Hi; cluster:greet Ada"))
+                    .contains("Hi, Ada");
+            assertThat(eventInTheShell(peer)).contains("greeter.greeted", "Hi, Ada");
+
+            Files.delete(dropped);
+            awaitGreeting(peer, "not found");
+            assertThat(peer.get("/commands").body().strip()).isEqualTo("[]");
+            assertThat(peer.ctl("greet", "Ada").exitCode()).isEqualTo(3);
+            Program.Result gone = peer.service("shell", "-c", "cluster:greet Ada");
+            assertThat(gone.exitCode()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void theManualShowsTheSample() throws IOException {
+        String source = Files.readString(SOURCE);
+
+        assertThat(Files.readString(Path.of("../../docs/develop/endpoints.md")))
+                .contains(source.substring(source.indexOf("@Component")));
+    }
+
+    private static String shell(TestPeer peer, String line) {
+        return peer.service("shell", "-c", line).expectSuccess();
+    }
+
+    /** The shell shows only new events, so greetings are sent until it has seen one. */
+    private static String eventInTheShell(TestPeer peer) {
+        CompletableFuture<String> shown =
+                CompletableFuture.supplyAsync(() -> shell(peer, "cluster:events --types greeter.greeted --count 1"));
+        Await.until(
+                "the shell shows an event",
+                LIMIT,
+                () -> shown.isDone() ? "" : "not after " + peer.post("/greetings/Ada"),
+                peer::log);
+        return shown.join();
+    }
+
+    private static String firstEvent(TestPeer peer) throws IOException {
+        URLConnection events = URI.create(
+                        "http://127.0.0.1:" + peer.apiPort() + "/events?types=greeter.greeted&after=0-0")
+                .toURL()
+                .openConnection();
+        events.setReadTimeout((int) LIMIT.toMillis());
+        try (BufferedReader in =
+                new BufferedReader(new InputStreamReader(events.getInputStream(), StandardCharsets.UTF_8))) {
+            return in.lines()
+                    .limit(12)
+                    .filter(line -> line.startsWith("data: {\"at\""))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static void awaitGreeting(TestPeer peer, String expected) {
+        Await.until(
+                "the response contains " + expected,
+                LIMIT,
+                () -> {
+                    String body = peer.post("/greetings/Ada").body();
+                    return body.contains(expected) ? "" : "it is: " + body;
+                },
+                peer::log);
+    }
+
+    /** Builds the sample with javac and bnd, which is quicker than its Maven build. */
+    private Path bundle(Path jar) throws Exception {
+        Path classes =
+                Files.createDirectories(folder.resolve("classes/OSGI-INF")).getParent();
+        Files.copy(
+                SAMPLE.resolve("src/main/resources/OSGI-INF/settings.json"), classes.resolve("OSGI-INF/settings.json"));
+        String classPath = System.getProperty("java.class.path");
+        int code = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-d", classes.toString(), "-cp", classPath, SOURCE.toString());
+        assertThat(code).isZero();
+        try (Builder builder = new Builder()) {
+            builder.setClasspath(new File[] {Program.bundle("org.pinion.spi").toFile()});
+            Jar content = new Jar(classes.toFile());
+            builder.setJar(content);
+            builder.setProperty("Bundle-SymbolicName", "greeter");
+            builder.setProperty("-noimportjava", "true");
+            content.setManifest(builder.calcManifest());
+            assertThat(builder.getErrors()).isEmpty();
+            content.write(jar.toFile());
+        }
+        return jar;
+    }
+}
