@@ -45,6 +45,8 @@ public final class Bench {
             "state",
             "three",
             "join",
+            "join-mixed",
+            "memory",
             "relay",
             "proxy",
             "kubo",
@@ -109,6 +111,8 @@ public final class Bench {
             case "state" -> new StateBench(folder.resolve("state"), table).run();
             case "three" -> new StatusBench(folder.resolve("three"), table).run();
             case "join" -> new JoinBench(folder.resolve("join"), table).run();
+            case "join-mixed" -> new JoinBench(folder.resolve("join-mixed"), table).runMixed();
+            case "memory" -> new MemoryBench(folder.resolve("memory"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
             case "proxy" -> new ProxyBench(folder.resolve("proxy"), table).run();
             case "add" -> new KuboAddBench(folder.resolve("add"), table).run();
@@ -177,7 +181,7 @@ public final class Bench {
         table.row("    the daemon's processor time until then", "s", median(cpu));
     }
 
-    /** Listing a large pin set, made by the offline import. */
+    /** Exporting and listing a large pin set, made by the offline import. */
     private void large() throws Exception {
         try (TestPeer peer =
                 new TestPeer("bench-large", folder.resolve("large")).initUnhurried(TestCluster.SECRET, json -> {})) {
@@ -188,6 +192,14 @@ public final class Bench {
             double importing = seconds(() ->
                     peer.service("state", "import", "-f", lines.toString()).expectSuccess());
             table.row("state import of " + PINS + " pins", "pins/s", PINS / importing);
+            String copy = folder.resolve("copy.jsonl").toString();
+            table.row(
+                    "state export of them",
+                    "s",
+                    median(
+                            LISTINGS,
+                            () -> seconds(() ->
+                                    peer.service("state", "export", "-f", copy).expectSuccess())));
             peer.start();
             table.row(
                     "first GET /allocations after the start, first byte",

@@ -74,8 +74,8 @@ final class ContentBench {
         }
     }
 
-    /** Content that all peers have pinned, and how long that took. */
-    private record Added(String cid, double seconds, double cpuSeconds) {}
+    /** Content that all peers have pinned, and the seconds until then; {@code add} returned earlier. */
+    private record Added(String cid, double seconds, double cpuSeconds, double secondsOfAdd, double cpuSecondsOfAdd) {}
 
     private final Path folder;
     private final Path file;
@@ -199,7 +199,7 @@ final class ContentBench {
             addFile(cluster, megabytes / WARM_UP_SHARE);
             for (int round = 0; round < ContentOptions.rounds(SHORT_ROUNDS); round++) {
                 Added added = addFile(cluster, megabytes);
-                record(KUBO, side, megabytes / added.seconds(), added.cpuSeconds());
+                record(KUBO, side, megabytes / added.secondsOfAdd(), added.cpuSecondsOfAdd());
                 compareEverywhere(cluster, added);
             }
         }
@@ -314,8 +314,9 @@ final class ContentBench {
         long start = System.nanoTime();
         String cid = cluster.add(path, ContentOptions.ADD_OPTIONS);
         double returned = (System.nanoTime() - start) / 1e9;
+        double cpuOfAdd = cluster.cpuSeconds() - cpu;
         cluster.awaitPinned(cid);
-        Added added = new Added(cid, (System.nanoTime() - start) / 1e9, cluster.cpuSeconds() - cpu);
+        Added added = new Added(cid, (System.nanoTime() - start) / 1e9, cluster.cpuSeconds() - cpu, returned, cpuOfAdd);
         System.err.printf(
                 Locale.ROOT,
                 "add returned after %.2f s, pinned after %.2f s; CPU seconds of the daemons:",

@@ -40,6 +40,8 @@ import org.pinion.itests.testkit.TestPeer;
  */
 final class ContentCluster implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration QUIET = Duration.ofMillis(500);
+    private static final double QUIET_CPU_SECONDS = 0.06;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The addresses of a peer's REST API and of its node's gateway. */
@@ -188,7 +190,27 @@ final class ContentCluster implements AutoCloseable {
                     return count >= members.size() * (members.size() - 1) ? "" : links.toString();
                 },
                 this::logs);
+        awaitQuiet();
         System.err.println("process ids: " + pids);
+    }
+
+    /** A peer goes on starting components after its first response; that is no part of an add. */
+    private void awaitQuiet() {
+        Await.until(
+                "the daemons are idle",
+                LIMIT,
+                () -> {
+                    double before = daemonCpuSeconds().stream()
+                            .mapToDouble(Double::doubleValue)
+                            .sum();
+                    Thread.sleep(QUIET.toMillis());
+                    double used = daemonCpuSeconds().stream()
+                                    .mapToDouble(Double::doubleValue)
+                                    .sum()
+                            - before;
+                    return used < QUIET_CPU_SECONDS ? "" : "busy for " + used + " s";
+                },
+                this::logs);
     }
 
     /** Runs {@code ipfs-cluster-ctl add} at the first peer and returns the CID. */

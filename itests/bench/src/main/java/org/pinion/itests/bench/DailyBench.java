@@ -19,7 +19,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,28 +29,26 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
-import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
  * What people do every day besides pinning, each with a peer of the reference, with one of ours beside the same Kubo daemon,
- * and with one that has its IPFS node inside. One peer runs at a time; the last rows are how many times faster ours is.
+ * and with one that has its IPFS node inside. One peer runs at a time; the system properties {@code daily.pins} and
+ * {@code daily.rounds} shorten the run.
  */
 final class DailyBench {
-    private static final int PINS = 200_000;
-    private static final int ROUNDS = 5;
+    private static final int PINS = Integer.getInteger("daily.pins", 200_000);
+    private static final int ROUNDS = Integer.getInteger("daily.rounds", 5);
     private static final int PINNED = 200;
     private static final int STATUSES = 2_000;
-    private static final int WARM_UP_MEGABYTES = 64;
-    private static final int MEGABYTES = 256;
-    private static final String STATUS = "status of one pin";
+    private static final String STATUS = "status of one pin (ms)";
+    private static final String FORMAT = "| %-42s | %9s | %18s | %29s |";
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final Path folder;
     private final Table table;
     private final Path lines;
-    private int seed;
 
     DailyBench(Path folder, Table table) throws IOException {
         this.folder = Files.createDirectories(folder);
@@ -72,11 +72,16 @@ final class DailyBench {
             Map<String, Double> besideKubo = measure("ours beside Kubo", Peer.of(beside));
             double asked = status(kubo);
             Map<String, Double> withNode = measure("ours, IPFS node inside", Peer.of(inside));
-            reference.forEach((what, figure) -> {
-                table.row(what + ", beside Kubo", "times", figure / besideKubo.getOrDefault(what, Double.NaN));
-                table.row(what + ", node inside", "times", figure / withNode.getOrDefault(what, Double.NaN));
-            });
-            table.row(STATUS + ", Kubo asked directly", "times", reference.getOrDefault(STATUS, Double.NaN) / asked);
+            List<String> rows = new ArrayList<>();
+            rows.add(FORMAT.formatted("work", "reference", "Pinion beside Kubo", "Pinion with the embedded node"));
+            rows.add(rows.get(0).replaceAll("[^|]", "-"));
+            reference.forEach((what, figure) -> rows.add(FORMAT.formatted(
+                    what,
+                    Table.number(figure),
+                    Table.number(besideKubo.getOrDefault(what, Double.NaN)),
+                    Table.number(withNode.getOrDefault(what, Double.NaN)))));
+            table.section(rows);
+            table.row("status of one pin, Kubo asked directly", "ms", asked);
         }
     }
 
@@ -84,37 +89,35 @@ final class DailyBench {
         return new TestPeer(name, folder.resolve(name)).initUnhurried(TestCluster.SECRET, change);
     }
 
-    /** Seconds, or megabytes of memory: less is better. */
+    /** Figures by their names and units: less is better. */
     private Map<String, Double> measure(String who, Peer peer) throws Exception {
         Map<String, Double> figures = new LinkedHashMap<>();
         peer.start(); // the first start makes caches
         peer.stop();
-        figures.put("start to the first answer", Bench.median(ROUNDS, () -> {
+        figures.put("start to the first response (s)", Bench.median(ROUNDS, () -> {
             double seconds = Bench.seconds(peer::start);
             peer.awaitReady();
             peer.stop();
             return seconds;
         }));
         peer.start();
-        add(peer, WARM_UP_MEGABYTES);
-        figures.put("add of " + MEGABYTES + " MB", Bench.median(ROUNDS, () -> add(peer, MEGABYTES)));
         figures.put(STATUS, status(peer));
         peer.stop();
         figures.put(
-                "state import of " + PINS + " pins",
+                "state import of " + PINS + " pins (s)",
                 Bench.seconds(() -> peer.command("state", "import", "-f", lines.toString())));
         Path copy = folder.resolve("copy.jsonl");
         figures.put(
-                "state export of them",
+                "state export of them (s)",
                 Bench.median(
                         ROUNDS, () -> Bench.seconds(() -> peer.command("state", "export", "-f", copy.toString()))));
         peer.start();
-        figures.put("list of all pins, just imported", listing(peer, "/allocations"));
-        figures.put("status of all pins", listing(peer, "/pins"));
-        figures.put("list of all pins, later", listing(peer, "/allocations"));
+        figures.put("list of all pins, just imported (s)", listing(peer, "/allocations"));
+        figures.put("status of all pins (s)", listing(peer, "/pins"));
+        figures.put("list of all pins, later (s)", listing(peer, "/allocations"));
         figures.put("memory then (VmRSS, MB)", ProcessUse.megabytes(peer.pid(), "VmRSS"));
         peer.stop();
-        figures.forEach((what, figure) -> table.row(what + ", " + who, what.contains("MB)") ? "MB" : "s", figure));
+        System.err.println(who + ": " + figures);
         return figures;
     }
 
@@ -122,7 +125,7 @@ final class DailyBench {
         return Bench.median(ROUNDS, () -> Listing.secondsOf(peer.apiPort(), path, PINS, peer::log));
     }
 
-    /** Seconds for one, of pins that the IPFS node has. */
+    /** Milliseconds for one, of pins that the IPFS node has. */
     private static double status(Peer peer) throws Exception {
         PinLoad.perSecond(peer.apiPort(), 1, PINNED, new AtomicInteger(), PinClient::cid, "");
         Await.until(
@@ -134,28 +137,19 @@ final class DailyBench {
                     return waiting == 0 ? "" : waiting + " pins wait";
                 },
                 peer::log);
-        return secondsEach(peer.apiPort(), "GET /pins/");
+        return millisEach(peer.apiPort(), "GET /pins/");
     }
 
-    /** Seconds for what either peer beside it asks Kubo for each status. */
+    /** Milliseconds for what either peer beside it asks Kubo for each status. */
     private static double status(KuboNode kubo) throws Exception {
         IntFunction<String> pin = number -> "POST /api/v0/pin/add?arg=" + PinClient.cid(number);
         PinLoad.perSecond(kubo.apiPort(), 1, PINNED, new AtomicInteger(), pin);
-        return secondsEach(kubo.apiPort(), "POST /api/v0/pin/ls?stream=true&type=recursive&arg=");
+        return millisEach(kubo.apiPort(), "POST /api/v0/pin/ls?stream=true&type=recursive&arg=");
     }
 
-    /** Seconds for a request that ends with a pinned CID, one after the other. */
-    private static double secondsEach(int port, String request) throws Exception {
+    /** Milliseconds for a request that ends with a pinned CID, one after the other. */
+    private static double millisEach(int port, String request) throws Exception {
         IntFunction<String> requests = number -> request + PinClient.cid(number % PINNED);
-        return 1 / Bench.median(ROUNDS, () -> PinLoad.perSecond(port, 1, STATUSES, new AtomicInteger(), requests));
-    }
-
-    private double add(Peer peer, int megabytes) throws IOException {
-        Path file = RandomFile.make(folder.resolve("file"), megabytes, ++seed);
-        Bench.sync(folder);
-        String host = "/ip4/127.0.0.1/tcp/" + peer.apiPort();
-        return Bench.seconds(
-                () -> Program.ours(Map.of(), folder, "ipfs-cluster-ctl", "--host", host, "add", "-Q", file.toString())
-                        .expectSuccess());
+        return 1000 / Bench.median(ROUNDS, () -> PinLoad.perSecond(port, 1, STATUSES, new AtomicInteger(), requests));
     }
 }

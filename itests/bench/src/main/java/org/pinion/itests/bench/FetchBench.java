@@ -23,11 +23,14 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Files of a gigabyte that two Kubo daemons have, fetched over bitswap: by another Kubo daemon, and by the embedded node. */
+/**
+ * Large files that two Kubo daemons have, fetched over bitswap: by another Kubo daemon, and by the embedded node. The system properties
+ * {@code fetch.files} and {@code fetch.megabytes} shorten the run.
+ */
 final class FetchBench {
-    private static final int WARM_UP = 128;
-    private static final int FILES = 3;
-    private static final int MEGABYTES = 1024;
+    private static final int FILES = Integer.getInteger("fetch.files", 3);
+    private static final int MEGABYTES = Integer.getInteger("fetch.megabytes", 1024);
+    private static final int WARM_UP = Math.min(128, MEGABYTES / 4);
 
     /** How the nodes are connected. */
     enum Transport {
@@ -113,16 +116,13 @@ final class FetchBench {
                 ourSeconds += pin(rpc, cid);
                 ourSync += Bench.seconds(() -> Bench.sync(folder));
             }
-            double theirs = FILES * MEGABYTES / theirSeconds;
-            double ours = FILES * MEGABYTES / ourSeconds;
-            table.row("pin of 1 GB that two Kubos have, over " + transport + ", by another Kubo", "MB/s", theirs);
-            table.row("pin of 1 GB that two Kubos have, over " + transport + ", by the embedded node", "MB/s", ours);
-            table.row("    of what Kubo does", "%", 100 * ours / theirs);
+            double megabytes = (double) FILES * MEGABYTES;
+            String what = "pin of " + MEGABYTES + " MB from two Kubos over " + transport;
+            table.row(what + ", by another Kubo", "MB/s", megabytes / theirSeconds);
             // Kubo answers before its blocks are on disk
-            table.row(
-                    "    the same until both have it on disk",
-                    "%",
-                    100 * (theirSeconds + theirSync) / (ourSeconds + ourSync));
+            table.row("    until it is on disk", "MB/s", megabytes / (theirSeconds + theirSync));
+            table.row(what + ", by the embedded node", "MB/s", megabytes / ourSeconds);
+            table.row("    until it is on disk", "MB/s", megabytes / (ourSeconds + ourSync));
             table.row(
                     "    the daemon's processor time for it",
                     "s",

@@ -32,9 +32,10 @@ import org.pinion.itests.testkit.TestPeer;
 /**
  * How long a new peer takes from its start until it holds a large pin set: ours from ours and, where the reference is on
  * this machine, ours and theirs from theirs, side by side. And how long the status of all pins at both peers takes then.
+ * The system property {@code join.pins} shortens the run.
  */
 final class JoinBench {
-    private static final int PINS = 200_000;
+    private static final int PINS = Integer.getInteger("join.pins", 200_000);
     /** Pins that one client makes one after another: each is a node of the DAG, below the next one. */
     private static final int SINGLE_PINS = 50_000;
     /** Pins that are looked for one by one; nodes of the DAG hold thousands. */
@@ -56,58 +57,66 @@ final class JoinBench {
         }
     }
 
+    /** Each implementation joins a peer of its own kind. */
     void run() throws Exception {
+        try (TestPeer holder = peer("ours-holder");
+                TestPeer joiner = peer("ours-joiner")) {
+            startWithPins(holder);
+            joiner.knows(List.of(holder));
+            long pid = joiner.startWithoutWaiting().pid();
+            row("our peer joins ours and holds " + PINS + " pins", pid, joiner.apiPort(), joiner::log);
+            statusOfAll("ours", holder.apiPort(), joiner.apiPort(), joiner.id(), joiner::log);
+        }
+        Optional<Others> others = Others.find("joining the reference");
+        if (others.isEmpty()) {
+            return;
+        }
+        Path reference = others.get().reference();
+        try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo")).awaitReady();
+                ReferencePeer holder = new ReferencePeer(reference, folder.resolve("their-holder"), kubo);
+                ReferencePeer joiner = new ReferencePeer(reference, folder.resolve("their-joiner"), kubo)) {
+            startWithPins(holder);
+            joins("a reference peer joins theirs", joiner, holder.clusterAddress());
+            statusOfAll("the reference", holder.apiPort(), joiner.apiPort(), joiner.id(), joiner::log);
+        }
+    }
+
+    /** Histories of other shapes, and each implementation joins the other. */
+    void runMixed() throws Exception {
         loaded("pinned by 32 clients", 32, PINS);
         loaded("pinned one by one", 1, SINGLE_PINS);
         Optional<Others> others = Others.find("joining the reference");
         if (others.isEmpty()) {
-            toOurs(holder -> {});
             return;
         }
         Path reference = others.get().reference();
         try (KuboNode kubo = new KuboNode(others.get().kubo(), folder.resolve("kubo")).awaitReady()) {
-            Seconds ours = toOurs(holder -> {
-                try (ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("their-guest"), kubo)) {
-                    joins("a reference peer joins ours", theirs, holder.clusterAddress());
-                }
-            });
-            Seconds theirs = toTheirs(reference, kubo);
-            table.row("a new peer holds " + PINS + " pins, ours : the reference", "times", theirs.join / ours.join);
-            table.row("status of all pins, two peers, ours : the reference", "times", theirs.status / ours.status);
+            try (TestPeer holder = peer("ours-holder");
+                    ReferencePeer joiner = new ReferencePeer(reference, folder.resolve("their-joiner"), kubo)) {
+                startWithPins(holder);
+                joins("a reference peer joins ours", joiner, holder.clusterAddress());
+            }
+            try (ReferencePeer holder = new ReferencePeer(reference, folder.resolve("their-holder"), kubo);
+                    TestPeer joiner = peer("ours-joiner")) {
+                startWithPins(holder);
+                joiner.changeConfiguration(json -> Others.useKubo(json, kubo));
+                Files.writeString(joiner.folder().resolve("peerstore"), holder.clusterAddress() + "\n");
+                row("our peer joins theirs", joiner.startWithoutWaiting().pid(), joiner.apiPort(), joiner::log);
+            }
         }
     }
 
-    /**
-     * What two peers of one kind take.
-     *
-     * @param join until the new one holds all pins
-     * @param status for the status of all pins at both
-     */
-    private record Seconds(double join, double status) {}
-
-    /** Another one that joins our peer. */
-    private interface Guest {
-        void joins(TestPeer holder) throws IOException;
+    private void startWithPins(TestPeer holder) {
+        holder.service("state", "import", "-f", export.toString()).expectSuccess();
+        holder.start();
+        // what was imported becomes part of the DAG while the peer runs
+        awaitLog(holder, "imported pins are in the DAG now");
+        Bench.awaitQuiet(holder);
     }
 
-    private Seconds toOurs(Guest guest) throws Exception {
-        try (TestPeer holder = peer("ours-holder");
-                TestPeer joiner = peer("ours-joiner")) {
-            holder.service("state", "import", "-f", export.toString()).expectSuccess();
-            holder.start();
-            // what was imported becomes part of the DAG while the peer runs
-            awaitLog(holder, "imported pins are in the DAG now");
-            Bench.awaitQuiet(holder);
-            joiner.knows(List.of(holder));
-            long pid = joiner.startWithoutWaiting().pid();
-            Seconds seconds = new Seconds(
-                    row("our peer joins ours and holds " + PINS + " pins", pid, joiner.apiPort(), joiner::log),
-                    statusOfAll("ours", holder.apiPort(), joiner.apiPort(), joiner.id(), joiner::log));
-            joiner.stop();
-            guest.joins(holder);
-            holder.stop();
-            return seconds;
-        }
+    private void startWithPins(ReferencePeer holder) throws IOException {
+        holder.run("state", "import", "-f", export.toString());
+        holder.startWithoutWaiting().awaitAnswer();
     }
 
     /** A DAG as clients make it, whose pins are the holder's alone. */
@@ -136,28 +145,8 @@ final class JoinBench {
      */
     private record Held(int pins, IntFunction<String> cids) {}
 
-    private Seconds toTheirs(Path reference, KuboNode kubo) throws Exception {
-        try (ReferencePeer holder = new ReferencePeer(reference, folder.resolve("their-holder"), kubo)) {
-            holder.run("state", "import", "-f", export.toString());
-            holder.startWithoutWaiting().awaitAnswer();
-            Seconds seconds;
-            try (ReferencePeer theirs = new ReferencePeer(reference, folder.resolve("their-joiner"), kubo)) {
-                seconds = new Seconds(
-                        joins("a reference peer joins theirs", theirs, holder.clusterAddress()),
-                        statusOfAll("the reference", holder.apiPort(), theirs.apiPort(), theirs.id(), theirs::log));
-            }
-            try (TestPeer ours = peer("ours-at-theirs")) {
-                ours.changeConfiguration(json -> Others.useKubo(json, kubo));
-                Files.writeString(ours.folder().resolve("peerstore"), holder.clusterAddress() + "\n");
-                row("our peer joins theirs", ours.startWithoutWaiting().pid(), ours.apiPort(), ours::log);
-                ours.stop();
-            }
-            return seconds;
-        }
-    }
-
     /** Asked at the holder, once the joiner has all pins and is among those who are asked. */
-    private double statusOfAll(String who, int holderPort, int joinerPort, String joinerId, Supplier<String> log)
+    private void statusOfAll(String who, int holderPort, int joinerPort, String joinerId, Supplier<String> log)
             throws Exception {
         Await.until(
                 "both peers tell of all pins",
@@ -171,12 +160,11 @@ final class JoinBench {
                 log);
         double seconds = Bench.median(LISTINGS, () -> Listing.secondsOf(holderPort, "/pins", PINS, log));
         table.row("status of all pins, two peers, " + who, "s", seconds);
-        return seconds;
     }
 
-    private double joins(String what, ReferencePeer theirs, String holder) throws IOException {
+    private void joins(String what, ReferencePeer theirs, String holder) throws IOException {
         theirs.startWithoutWaiting(holder);
-        return row(what, theirs.pid(), theirs.apiPort(), theirs::log);
+        row(what, theirs.pid(), theirs.apiPort(), theirs::log);
     }
 
     private TestPeer peer(String name) {
@@ -189,11 +177,11 @@ final class JoinBench {
         Await.until(line, LIMIT, () -> peer.log().contains(line) ? "" : "no such line", peer::log);
     }
 
-    private double row(String what, long pid, int apiPort, Supplier<String> log) throws IOException {
-        return row(what, pid, apiPort, new Held(PINS, Pins::cid), log);
+    private void row(String what, long pid, int apiPort, Supplier<String> log) throws IOException {
+        row(what, pid, apiPort, new Held(PINS, Pins::cid), log);
     }
 
-    private double row(String what, long pid, int apiPort, Held pins, Supplier<String> log) throws IOException {
+    private void row(String what, long pid, int apiPort, Held pins, Supplier<String> log) throws IOException {
         long start = System.nanoTime();
         int[] held = new int[1];
         Await.until(
@@ -219,6 +207,5 @@ final class JoinBench {
         table.row(what, "s", seconds);
         table.row("    its processor time until then", "s", ProcessUse.cpuSeconds(pid));
         table.row("    memory at most (VmHWM)", "MB", ProcessUse.megabytes(pid, "VmHWM"));
-        return seconds;
     }
 }

@@ -24,10 +24,13 @@ final class Table {
     private final List<String> sections = new ArrayList<>();
 
     void row(String what, String unit, double value) {
-        String number = String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.3f", value);
-        String row = String.format(Locale.ROOT, "| %-50s | %12s | %-7s |", what, number, unit);
+        String row = String.format(Locale.ROOT, "| %-50s | %12s | %-7s |", what, number(value), unit);
         rows.add(row);
         System.err.println(row);
+    }
+
+    static String number(double value) {
+        return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.3f", value);
     }
 
     /** Adds finished lines, such as a table with other columns. */
