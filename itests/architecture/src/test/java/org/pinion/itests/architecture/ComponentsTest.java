@@ -136,13 +136,12 @@ class ComponentsTest {
                         || service.startsWith(component.row().rootPackage() + "."));
     }
 
-    /** The gateway is the second one of its bundle. */
     @ParameterizedTest
     @MethodSource("components")
     void aConfiguredComponentIsNamedByItsBundle(Component component) {
         String pid = component.xml().getAttribute("configuration-pid");
         if ("require".equals(component.xml().getAttribute("configuration-policy"))) {
-            assertThat(pid).isIn(component.row().rootPackage(), "org.pinion.api.gateway");
+            assertThat(pid).isEqualTo(component.row().rootPackage());
         }
     }
 

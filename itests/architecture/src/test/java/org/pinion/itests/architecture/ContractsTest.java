@@ -45,7 +45,7 @@ class ContractsTest {
     @BeforeAll
     static void read() throws Exception {
         built = Signatures.of(Bundles.rows().stream()
-                .filter(row -> row.layer() <= 2 || row.folder().equals("client"))
+                .filter(row -> row.layer() <= 2 || row.folder().matches("client|cli/catalogue"))
                 .toList());
         agreed = Files.exists(FILE) ? Signatures.parse(Bundles.lines(FILE)) : built;
     }

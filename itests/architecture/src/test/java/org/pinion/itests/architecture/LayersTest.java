@@ -111,7 +111,10 @@ class LayersTest {
                                         .toString()
                                         .replace('/', '.')))
                         .isNotEmpty()
-                        .allMatch(name -> name.startsWith(row.rootPackage() + ".") || MENDED.contains(name));
+                        .allMatch(name -> name.startsWith(row.rootPackage() + ".")
+                                // A released package keeps its name when it moves to another bundle.
+                                || (in(name, row.exports()) && name.startsWith("org.pinion."))
+                                || MENDED.contains(name));
             }
         }
     }
