@@ -117,7 +117,7 @@
     <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.ClusterConfig,org.pinion.spi.config.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets"</capability>
   </feature>
   <feature name="pinion-events" description="The event log that bundles publish to and read" version="${project.version}">
-    <feature>pinion-exec</feature>
+    <feature>pinion-config</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.events/${project.version}</bundle>
   </feature>
   <feature name="pinion-supervision" description="Reports the state of components, and stops a peer that cannot start" version="${project.version}">

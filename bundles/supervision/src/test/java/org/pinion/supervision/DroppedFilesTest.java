@@ -71,7 +71,7 @@ class DroppedFilesTest {
 
         assertThat(reason("plain.jar")).contains("no Bundle-SymbolicName");
         assertThat(reason("half.jar")).contains("is incomplete");
-        assertThat(reason("page.jar")).contains("no jar");
+        assertThat(reason("page.jar")).contains("not a jar");
         assertThat(reason("notes.txt")).contains("end in .jar");
         assertThat(reason("target")).contains("folder");
     }

@@ -60,7 +60,10 @@ class BundlePackagesTest {
                 "pintracker.common"
             })
     void thePackagesOfALargeBundleFormNoCycle(String bundle) {
-        slices().matching("org.pinion." + bundle + ".(*)..").should().beFreeOfCycles().check(Bundles.code());
+        slices().matching("org.pinion." + bundle + ".(*)..")
+                .should()
+                .beFreeOfCycles()
+                .check(Bundles.code());
     }
 
     @Test
@@ -72,7 +75,9 @@ class BundlePackagesTest {
             }
             try (Stream<Path> files = Files.walk(ours)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    assertThat(file.resolveSibling("package-info.java")).content().contains("/**");
+                    assertThat(file.resolveSibling("package-info.java"))
+                            .content()
+                            .contains("/**");
                 }
             }
         }

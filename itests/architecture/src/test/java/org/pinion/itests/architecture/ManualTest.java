@@ -104,7 +104,8 @@ class ManualTest {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     assertThat(named.matcher(Files.readString(file)).results())
                             .as("pages named in %s", file)
-                            .allSatisfy(page -> assertThat(Bundles.ROOT.resolve(page.group())).exists());
+                            .allSatisfy(page -> assertThat(Bundles.ROOT.resolve(page.group()))
+                                    .exists());
                 }
             }
         }
