@@ -47,6 +47,8 @@ public interface LiveConfig {
 
     /**
      * Changes one key in the running peer; service.json stays as it is until {@link #save()}.
+     * A JSON object for a section assigns its keys and adds the section if it is missing. The text {@code null} resets a key
+     * or removes a section. The change is rolled back if a component throws when it is modified or activated.
      *
      * @param key section and key, for example {@code informer.disk.metric_ttl}
      * @param value as JSON, or as plain text where the key takes a text or a duration
