@@ -15,6 +15,7 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -35,18 +36,12 @@ final class ApiRecords {
 
     /** An error object; null if the document is none. */
     static @Nullable ApiException error(JsonIn in) throws IOException {
-        var it = new Object() {
-            int code;
-            String message = "";
-        };
-        in.object(field -> {
-            switch (field) {
-                case "code" -> it.code = (int) in.number();
-                case "message" -> it.message = in.text();
-                default -> {}
-            }
-        });
-        return it.code == 0 ? null : new ApiException(it.code, it.message);
+        JsonFields fields = new JsonFields(in);
+        Supplier<Long> code = fields.number("code");
+        Supplier<String> message = fields.text("message");
+        fields.read();
+        int status = code.get().intValue();
+        return status == 0 ? null : new ApiException(status, message.get());
     }
 
     /** One line of the answer to many pins or unpins. */
@@ -76,56 +71,42 @@ final class ApiRecords {
     }
 
     static PinsetImport.Progress imported(JsonIn in) throws IOException {
-        long[] counts = new long[6];
-        var it = new Object() {
-            List<String> reasons = List.of();
-            boolean done;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "added" -> counts[0] = in.number();
-                case "changed" -> counts[1] = in.number();
-                case "unchanged" -> counts[2] = in.number();
-                case "removed" -> counts[3] = in.number();
-                case "expired" -> counts[4] = in.number();
-                case "left_out" -> counts[5] = in.number();
-                case "reasons" -> it.reasons = strings(in);
-                case "done" -> it.done = in.bool();
-                default -> {}
-            }
-        });
+        JsonFields fields = new JsonFields(in);
+        Supplier<Long> added = fields.number("added");
+        Supplier<Long> changed = fields.number("changed");
+        Supplier<Long> unchanged = fields.number("unchanged");
+        Supplier<Long> removed = fields.number("removed");
+        Supplier<Long> expired = fields.number("expired");
+        Supplier<Long> leftOut = fields.number("left_out");
+        Supplier<List<String>> reasons = fields.list("reasons", in::text);
+        Supplier<Boolean> done = fields.bool("done");
+        fields.read();
         return new PinsetImport.Progress(
-                counts[0], counts[1], counts[2], counts[3], counts[4], counts[5], it.reasons, it.done);
+                added.get(),
+                changed.get(),
+                unchanged.get(),
+                removed.get(),
+                expired.get(),
+                leftOut.get(),
+                reasons.get(),
+                done.get());
     }
 
     static SettingDifference difference(JsonIn in) throws IOException {
-        String[] texts = {"", "", ""};
-        in.object(field -> {
-            switch (field) {
-                case "key" -> texts[0] = in.text();
-                case "here" -> texts[1] = in.text();
-                case "there" -> texts[2] = in.text();
-                default -> {}
-            }
-        });
-        return new SettingDifference(texts[0], texts[1], texts[2]);
+        JsonFields fields = new JsonFields(in);
+        Supplier<String> key = fields.text("key");
+        Supplier<String> here = fields.text("here");
+        Supplier<String> there = fields.text("there");
+        fields.read();
+        return new SettingDifference(key.get(), here.get(), there.get());
     }
 
     static FollowerTemplate followerTemplate(JsonIn in) throws IOException {
-        var it = new Object() {
-            @Nullable
-            String json;
-
-            List<String> warnings = List.of();
-        };
-        in.object(field -> {
-            switch (field) {
-                case "template" -> it.json = in.text();
-                case "warnings" -> it.warnings = strings(in);
-                default -> {}
-            }
-        });
-        return new FollowerTemplate(required(it.json, "template"), it.warnings);
+        JsonFields fields = new JsonFields(in);
+        Supplier<@Nullable String> json = fields.optional("template", in::text);
+        Supplier<List<String>> warnings = fields.list("warnings", in::text);
+        fields.read();
+        return new FollowerTemplate(required(json.get(), "template"), warnings.get());
     }
 
     /** The only field that is asked for. */

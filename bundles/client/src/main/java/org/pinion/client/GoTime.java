@@ -13,15 +13,12 @@
  */
 package org.pinion.client;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.pinion.json.Rfc3339;
+import org.pinion.spi.config.GoDuration;
 
 /** Times and durations in the text forms of the reference's language. Pure. */
 public final class GoTime {
@@ -107,33 +104,10 @@ public final class GoTime {
      * @throws IllegalArgumentException if it is none or passes 292 years
      */
     public static Duration duration(String text) {
-        Pattern part = Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
-        String rest = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
-        if (rest.equals("0")) {
-            return Duration.ZERO;
+        try {
+            return GoDuration.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("not a duration with units such as 1h30m or 10s: \"" + text + "\"", e);
         }
-        BigInteger nanos = BigInteger.ZERO;
-        Matcher match = part.matcher(rest);
-        int end = 0;
-        while (end < rest.length() && match.find(end) && match.start() == end) {
-            BigDecimal unit = BigDecimal.valueOf(unitNanos(match.group(2)));
-            nanos = nanos.add(new BigDecimal(match.group(1)).multiply(unit).toBigInteger());
-            end = match.end();
-        }
-        if (rest.isEmpty() || end < rest.length() || nanos.bitLength() > 63) {
-            throw new IllegalArgumentException("not a duration with units such as 1h30m or 10s: \"" + text + "\"");
-        }
-        return Duration.ofNanos(text.startsWith("-") ? nanos.negate().longValue() : nanos.longValue());
-    }
-
-    private static long unitNanos(String unit) {
-        return switch (unit) {
-            case "ns" -> 1;
-            case "ms" -> 1_000_000L;
-            case "s" -> 1_000_000_000L;
-            case "m" -> 60_000_000_000L;
-            case "h" -> 3_600_000_000_000L;
-            default -> 1_000L;
-        };
     }
 }

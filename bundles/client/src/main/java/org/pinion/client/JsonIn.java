@@ -35,6 +35,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.PinJsonReader;
+import org.pinion.json.Rfc3339;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 
@@ -45,7 +46,6 @@ import org.pinion.spi.PinType;
 final class JsonIn {
     private static final JsonFactory JSON = new JsonFactory();
     private static final long MAX_DOCUMENT_BYTES = 64 << 20;
-    private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
     private static final int MAX_REMEMBERED = 4096;
 
@@ -232,14 +232,15 @@ final class JsonIn {
     }
 
     List<Multiaddr> addresses() throws IOException {
-        return list(() -> {
-            String text = text();
-            try {
-                return remembered(addresses, text, Multiaddr::parse);
-            } catch (IllegalArgumentException e) {
-                throw new IOException("answer holds " + e.getMessage(), e);
-            }
-        });
+        return list(this::address);
+    }
+
+    Multiaddr address() throws IOException {
+        try {
+            return remembered(addresses, text(), Multiaddr::parse);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("answer holds " + e.getMessage(), e);
+        }
     }
 
     SortedMap<String, String> texts() throws IOException {
@@ -274,7 +275,7 @@ final class JsonIn {
     @Nullable
     Instant time() throws IOException {
         String text = text();
-        if (text.isEmpty() || text.equals(ZERO_TIME)) {
+        if (text.isEmpty() || text.equals(Rfc3339.UNSET)) {
             return null;
         }
         try {

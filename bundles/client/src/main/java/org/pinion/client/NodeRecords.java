@@ -15,10 +15,10 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -125,134 +125,74 @@ final class NodeRecords {
     }
 
     static HistoryReport compacted(JsonIn in) throws IOException {
-        long[] counts = new long[3];
-        List<HistoryReport.Need> needs = new ArrayList<>();
-        in.object(field -> {
-            switch (field) {
-                case "changes" -> counts[0] = in.number();
-                case "marks" -> counts[1] = in.number();
-                case "bytes" -> counts[2] = in.number();
-                case "needs" -> needs.addAll(in.list(() -> need(in)));
-                default -> {}
-            }
-        });
-        return new HistoryReport(counts[0], counts[1], counts[2], needs);
+        JsonFields fields = new JsonFields(in);
+        Supplier<Long> changes = fields.number("changes");
+        Supplier<Long> marks = fields.number("marks");
+        Supplier<Long> bytes = fields.number("bytes");
+        Supplier<List<HistoryReport.Need>> needs = fields.list("needs", () -> need(in));
+        fields.read();
+        return new HistoryReport(changes.get(), marks.get(), bytes.get(), needs.get());
     }
 
     private static HistoryReport.Need need(JsonIn in) throws IOException {
-        String[] texts = {"", ""};
-        in.object(field -> {
-            switch (field) {
-                case "peer" -> texts[0] = in.text();
-                case "reason" -> texts[1] = in.text();
-                default -> {}
-            }
-        });
-        return new HistoryReport.Need(PeerId.parse(texts[0]), texts[1]);
+        JsonFields fields = new JsonFields(in);
+        Supplier<String> peer = fields.text("peer");
+        Supplier<String> reason = fields.text("reason");
+        fields.read();
+        return new HistoryReport.Need(PeerId.parse(peer.get()), reason.get());
     }
 
     static QuorumState quorum(JsonIn in) throws IOException {
-        var it = new Object() {
-            long term;
-            String leader = "";
-            List<QuorumState.Member> members = List.of();
-        };
-        in.object(field -> {
-            switch (field) {
-                case "term" -> it.term = in.number();
-                case "leader" -> it.leader = in.text();
-                case "members" -> it.members = in.list(() -> member(in));
-                default -> {}
-            }
-        });
-        return new QuorumState(it.term, it.leader.isEmpty() ? null : PeerId.parse(it.leader), it.members);
+        JsonFields fields = new JsonFields(in);
+        Supplier<Long> term = fields.number("term");
+        Supplier<String> leader = fields.text("leader");
+        Supplier<List<QuorumState.Member>> members = fields.list("members", () -> member(in));
+        fields.read();
+        return new QuorumState(term.get(), leader.get().isEmpty() ? null : PeerId.parse(leader.get()), members.get());
     }
 
     private static QuorumState.@Nullable Member member(JsonIn in) throws IOException {
-        var it = new Object() {
-            @Nullable
-            PeerId peer;
-
-            long last;
-            long applied;
-            long snapshot;
-            long lag;
-            String error = "";
-        };
-        in.object(field -> {
-            switch (field) {
-                case "peer" -> it.peer = in.peer();
-                case "last_index" -> it.last = in.number();
-                case "applied_index" -> it.applied = in.number();
-                case "snapshot_index" -> it.snapshot = in.number();
-                case "lag" -> it.lag = in.number();
-                case "error" -> it.error = in.text();
-                default -> {}
-            }
-        });
-        return it.peer == null
+        JsonFields fields = new JsonFields(in);
+        Supplier<@Nullable PeerId> peer = fields.optional("peer", in::peer);
+        Supplier<Long> last = fields.number("last_index");
+        Supplier<Long> applied = fields.number("applied_index");
+        Supplier<Long> snapshot = fields.number("snapshot_index");
+        Supplier<Long> lag = fields.number("lag");
+        Supplier<String> error = fields.text("error");
+        fields.read();
+        PeerId id = peer.get();
+        return id == null
                 ? null
-                : new QuorumState.Member(it.peer, it.last, it.applied, it.snapshot, it.lag, it.error);
+                : new QuorumState.Member(id, last.get(), applied.get(), snapshot.get(), lag.get(), error.get());
     }
 
     static ClusterTroubles troubles(JsonIn in) throws IOException {
-        var it = new Object() {
-            List<ClusterProblem> problems = List.of();
-            List<ClusterProblem> past = List.of();
-        };
-        in.object(field -> {
-            switch (field) {
-                case "problems" -> it.problems = in.list(() -> trouble(in));
-                case "past" -> it.past = in.list(() -> trouble(in));
-                default -> {}
-            }
-        });
-        return new ClusterTroubles(it.problems, it.past);
+        JsonFields fields = new JsonFields(in);
+        Supplier<List<ClusterProblem>> problems = fields.list("problems", () -> trouble(in));
+        Supplier<List<ClusterProblem>> past = fields.list("past", () -> trouble(in));
+        fields.read();
+        return new ClusterTroubles(problems.get(), past.get());
     }
 
     private static ClusterProblem trouble(JsonIn in) throws IOException {
-        var it = new Object() {
-            @Nullable
-            PeerId peer;
-
-            String peername = "";
-            String code = "";
-            String text = "";
-
-            @Nullable
-            Instant since;
-
-            @Nullable
-            Instant until;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "peer" -> it.peer = in.peer();
-                case "peername" -> it.peername = in.text();
-                case "code" -> it.code = in.text();
-                case "text" -> it.text = in.text();
-                case "since" -> it.since = in.time();
-                case "until" -> it.until = in.time();
-                default -> {}
-            }
-        });
-        PeerId peer = ApiRecords.required(it.peer, "the peer");
-        Instant since = ApiRecords.required(it.since, "since when");
-        return new ClusterProblem(peer, it.peername, it.code, it.text, since, it.until);
+        JsonFields fields = new JsonFields(in);
+        Supplier<@Nullable PeerId> peer = fields.optional("peer", in::peer);
+        Supplier<String> peername = fields.text("peername");
+        Supplier<String> code = fields.text("code");
+        Supplier<String> text = fields.text("text");
+        Supplier<@Nullable Instant> since = fields.optional("since", in::time);
+        Supplier<@Nullable Instant> until = fields.optional("until", in::time);
+        fields.read();
+        PeerId id = ApiRecords.required(peer.get(), "the peer");
+        Instant began = ApiRecords.required(since.get(), "since when");
+        return new ClusterProblem(id, peername.get(), code.get(), text.get(), began, until.get());
     }
 
     static Readiness readiness(JsonIn in) throws IOException {
-        var it = new Object() {
-            boolean ready;
-            List<String> missing = List.of();
-        };
-        in.object(field -> {
-            switch (field) {
-                case "ready" -> it.ready = in.bool();
-                case "missing" -> it.missing = in.list(in::text);
-                default -> {}
-            }
-        });
-        return new Readiness(it.ready, it.missing);
+        JsonFields fields = new JsonFields(in);
+        Supplier<Boolean> ready = fields.bool("ready");
+        Supplier<List<String>> missing = fields.list("missing", in::text);
+        fields.read();
+        return new Readiness(ready.get(), missing.get());
     }
 }

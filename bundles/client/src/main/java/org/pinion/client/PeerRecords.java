@@ -16,8 +16,10 @@ package org.pinion.client;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -33,117 +35,66 @@ final class PeerRecords {
     private PeerRecords() {}
 
     static PeerInfo peer(JsonIn in) throws IOException {
-        var it = new Object() {
-            @Nullable
-            PeerId id;
-
-            List<Multiaddr> addresses = List.of();
-            List<PeerId> peers = List.of();
-            List<Multiaddr> peerAddresses = List.of();
-            String version = "";
-            String commit = "";
-            String rpc = "";
-            String error = "";
-
-            @Nullable
-            IpfsId ipfs;
-
-            String name = "";
-            List<String> problems = List.of();
-            String reachability = "";
-        };
-        in.object(field -> {
-            switch (field) {
-                case "id" -> it.id = in.peer();
-                case "addresses" -> it.addresses = in.addresses();
-                case "cluster_peers" -> it.peers = in.peers();
-                case "cluster_peers_addresses" -> it.peerAddresses = in.addresses();
-                case "version" -> it.version = in.text();
-                case "commit" -> it.commit = in.text();
-                case "rpc_protocol_version" -> it.rpc = in.text();
-                case "error" -> it.error = in.text();
-                case "ipfs" -> it.ipfs = ipfs(in);
-                case "peername" -> it.name = in.text();
-                case "problems" -> it.problems = in.list(in::text);
-                case "reachability" -> it.reachability = in.text();
-                default -> {}
-            }
-        });
+        JsonFields fields = new JsonFields(in);
+        Supplier<@Nullable PeerId> id = fields.optional("id", in::peer);
+        Supplier<List<Multiaddr>> addresses = fields.list("addresses", in::address);
+        Supplier<List<PeerId>> peers = fields.list("cluster_peers", in::peer);
+        Supplier<List<Multiaddr>> peerAddresses = fields.list("cluster_peers_addresses", in::address);
+        Supplier<String> version = fields.text("version");
+        Supplier<String> commit = fields.text("commit");
+        Supplier<String> rpc = fields.text("rpc_protocol_version");
+        Supplier<String> error = fields.text("error");
+        Supplier<@Nullable IpfsId> ipfs = fields.optional("ipfs", () -> ipfs(in));
+        Supplier<String> name = fields.text("peername");
+        Supplier<List<String>> problems = fields.list("problems", in::text);
+        Supplier<String> reachability = fields.text("reachability");
+        fields.read();
         return new PeerInfo(
-                ApiRecords.required(it.id, "the peer's id"),
-                it.addresses,
-                it.peers,
-                it.peerAddresses,
-                it.version,
-                it.commit,
-                it.rpc,
-                it.error,
-                it.ipfs,
-                it.name,
-                it.problems,
-                it.reachability);
+                ApiRecords.required(id.get(), "the peer's id"),
+                addresses.get(),
+                peers.get(),
+                peerAddresses.get(),
+                version.get(),
+                commit.get(),
+                rpc.get(),
+                error.get(),
+                ipfs.get(),
+                name.get(),
+                problems.get(),
+                reachability.get());
     }
 
     private static @Nullable IpfsId ipfs(JsonIn in) throws IOException {
-        var it = new Object() {
-            @Nullable
-            PeerId id;
-
-            List<Multiaddr> addresses = List.of();
-            String error = "";
-        };
-        in.object(field -> {
-            switch (field) {
-                case "id" -> it.id = in.peer();
-                case "addresses" -> it.addresses = in.addresses();
-                case "error" -> it.error = in.text();
-                default -> {}
-            }
-        });
-        return it.id == null && it.error.isEmpty() ? null : new IpfsId(it.id, it.addresses, it.error);
+        JsonFields fields = new JsonFields(in);
+        Supplier<@Nullable PeerId> id = fields.optional("id", in::peer);
+        Supplier<List<Multiaddr>> addresses = fields.list("addresses", in::address);
+        Supplier<String> error = fields.text("error");
+        fields.read();
+        return id.get() == null && error.get().isEmpty() ? null : new IpfsId(id.get(), addresses.get(), error.get());
     }
 
     static Alert alert(JsonIn in) throws IOException {
-        var it = new Object() {
-            String name = "";
-
-            @Nullable
-            PeerId peer;
-
-            String value = "";
-            long expire;
-            boolean valid;
-            long weight;
-            boolean partitionable;
-            long received;
-
-            @Nullable
-            Instant triggered;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "name" -> it.name = in.text();
-                case "peer" -> it.peer = in.peer();
-                case "value" -> it.value = in.text();
-                case "expire" -> it.expire = in.number();
-                case "valid" -> it.valid = in.bool();
-                case "weight" -> it.weight = in.number();
-                case "partitionable" -> it.partitionable = in.bool();
-                case "received_at" -> it.received = in.number();
-                case "triggered_at" -> it.triggered = in.time();
-                default -> {}
-            }
-        });
+        JsonFields fields = new JsonFields(in);
+        Supplier<String> name = fields.text("name");
+        Supplier<@Nullable PeerId> peer = fields.optional("peer", in::peer);
+        Supplier<String> value = fields.text("value");
+        Supplier<Long> expire = fields.number("expire");
+        Supplier<Boolean> valid = fields.bool("valid");
+        Supplier<Long> weight = fields.number("weight");
+        Supplier<Boolean> partitionable = fields.bool("partitionable");
+        Supplier<Long> received = fields.number("received_at");
+        Supplier<@Nullable Instant> triggered = fields.optional("triggered_at", in::time);
+        fields.read();
         Metric metric = new Metric(
-                it.name,
-                ApiRecords.required(it.peer, "the metric's peer"),
-                it.value,
-                it.expire,
-                it.valid,
-                it.weight,
-                it.partitionable,
-                it.received);
-        return new Alert(metric, it.triggered == null ? Instant.EPOCH : it.triggered);
+                name.get(),
+                ApiRecords.required(peer.get(), "the metric's peer"),
+                value.get(),
+                expire.get(),
+                valid.get(),
+                weight.get(),
+                partitionable.get(),
+                received.get());
+        return new Alert(metric, Objects.requireNonNullElse(triggered.get(), Instant.EPOCH));
     }
 
     static Metric metric(JsonIn in) throws IOException {
@@ -177,21 +128,12 @@ final class PeerRecords {
     }
 
     static PeerRemoval.Progress removal(JsonIn in) throws IOException {
-        var it = new Object() {
-            long moved;
-            long remaining;
-            long underReplicated;
-            boolean done;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "moved" -> it.moved = in.number();
-                case "remaining" -> it.remaining = in.number();
-                case "under_replicated" -> it.underReplicated = in.number();
-                case "done" -> it.done = in.bool();
-                default -> {}
-            }
-        });
-        return new PeerRemoval.Progress(it.moved, it.remaining, it.underReplicated, it.done);
+        JsonFields fields = new JsonFields(in);
+        Supplier<Long> moved = fields.number("moved");
+        Supplier<Long> remaining = fields.number("remaining");
+        Supplier<Long> underReplicated = fields.number("under_replicated");
+        Supplier<Boolean> done = fields.bool("done");
+        fields.read();
+        return new PeerRemoval.Progress(moved.get(), remaining.get(), underReplicated.get(), done.get());
     }
 }
