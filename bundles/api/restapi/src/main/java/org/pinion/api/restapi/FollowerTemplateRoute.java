@@ -89,12 +89,7 @@ final class FollowerTemplateRoute {
     }
 
     private static void write(JsonBuffer out, FollowerTemplate template) {
-        out.raw("{\"template\":").string(template.json()).raw(",\"warnings\":[");
-        String separator = "";
-        for (String warning : template.warnings()) {
-            out.raw(separator).string(warning);
-            separator = ",";
-        }
-        out.raw("]}");
+        out.raw("{\"template\":").string(template.json());
+        out.raw(",\"warnings\":").array(template.warnings(), JsonBuffer::string).raw('}');
     }
 }

@@ -15,10 +15,10 @@ package org.pinion.api.restapi;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc;
@@ -158,8 +158,8 @@ final class HealthRoutes {
     private CompletionStage<Void> cluster(Exchange exchange) {
         ClusterHealth known = troubles.get();
         return Replies.document(exchange, 200, out -> {
-            items(out.raw("{\"problems\":"), known.problems(), JsonRecords::problem);
-            items(out.raw(",\"past\":"), known.past(), JsonRecords::problem);
+            out.raw("{\"problems\":").array(known.problems(), JsonRecords::problem);
+            out.raw(",\"past\":").array(known.past(), JsonRecords::problem);
             out.raw('}');
         });
     }
@@ -215,13 +215,9 @@ final class HealthRoutes {
         return Replies.document(exchange, 200, out -> {
             out.raw("{\"ready\":").bool(missing.isEmpty());
             JsonRecords.names(out.raw(",\"missing\":"), missing);
-            out.raw(",\"components\":[");
-            for (int i = 0; i < rows.size(); i++) {
-                JsonRecords.component(out.raw(i == 0 ? "" : ","), rows.get(i));
-            }
-            out.raw(']');
+            out.raw(",\"components\":").array(rows, JsonRecords::component);
             if (!reachable.isEmpty()) {
-                texts(out.raw(",\"reachability\":"), reachable);
+                out.raw(",\"reachability\":").object(reachable, JsonBuffer::string);
             }
             out.raw('}');
         });
@@ -236,15 +232,6 @@ final class HealthRoutes {
         }
         all.values().removeIf(String::isEmpty);
         return all;
-    }
-
-    private static void texts(JsonBuffer out, SortedMap<String, String> all) {
-        String separator = "{";
-        for (Map.Entry<String, String> each : all.entrySet()) {
-            out.raw(separator).quoted(each.getKey()).raw(':').string(each.getValue());
-            separator = ",";
-        }
-        out.raw('}');
     }
 
     private List<String> missingParts() {
@@ -266,7 +253,7 @@ final class HealthRoutes {
             }
             out.raw("\"ready\":").bool(isReady);
             JsonRecords.names(out.raw(",\"missing\":"), missing);
-            items(out.raw(",\"problems\":"), problems, JsonRecords::problem);
+            out.raw(",\"problems\":").array(problems, JsonRecords::problem);
             out.raw('}');
         });
     }
@@ -276,19 +263,7 @@ final class HealthRoutes {
         return cluster == null ? List.of() : cluster.problems();
     }
 
-    private interface Item<T> {
-        void write(JsonBuffer out, T item);
-    }
-
-    private static <T> CompletionStage<Void> array(Exchange exchange, List<T> items, Item<T> item) {
-        return Replies.document(exchange, 200, out -> items(out, items, item));
-    }
-
-    private static <T> void items(JsonBuffer out, List<T> items, Item<T> item) {
-        out.raw('[');
-        for (int i = 0; i < items.size(); i++) {
-            item.write(out.raw(i == 0 ? "" : ","), items.get(i));
-        }
-        out.raw(']');
+    private static <T> CompletionStage<Void> array(Exchange exchange, List<T> items, BiConsumer<JsonBuffer, T> item) {
+        return Replies.document(exchange, 200, out -> out.array(items, item));
     }
 }

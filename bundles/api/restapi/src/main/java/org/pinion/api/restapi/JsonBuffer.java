@@ -21,6 +21,8 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.GoJson;
@@ -128,10 +130,6 @@ final class JsonBuffer {
         return raw(Long.toString(value));
     }
 
-    JsonBuffer unsigned(long value) {
-        return value >= 0 ? number(value) : raw(Long.toUnsignedString(value));
-    }
-
     JsonBuffer bool(boolean value) {
         return raw(value ? "true" : "false");
     }
@@ -151,6 +149,28 @@ final class JsonBuffer {
 
     JsonBuffer peer(PeerId peer) {
         return quoted(peer.toString());
+    }
+
+    /** An array of these items. */
+    <T> JsonBuffer array(Iterable<T> items, BiConsumer<JsonBuffer, T> item) {
+        String separator = "";
+        raw('[');
+        for (T each : items) {
+            item.accept(raw(separator), each);
+            separator = ",";
+        }
+        return raw(']');
+    }
+
+    /** An object whose field names are the keys as text. */
+    <T> JsonBuffer object(Map<?, T> fields, BiConsumer<JsonBuffer, T> value) {
+        String separator = "";
+        raw('{');
+        for (Map.Entry<?, T> field : fields.entrySet()) {
+            value.accept(raw(separator).string(String.valueOf(field.getKey())).raw(':'), field.getValue());
+            separator = ",";
+        }
+        return raw('}');
     }
 
     /** Appends a value that is written with a generator. */

@@ -85,18 +85,18 @@ final class JsonRecords {
     static void graph(JsonBuffer out, ConnectGraph graph) {
         if (out.isLegacy()) {
             out.raw("{\"ClusterID\":").quoted(graph.clusterId().toString());
-            map(out.raw(",\"ipfs_links\":"), graph.ipfsLinks(), (to, peers) -> peers(to, peers, false));
-            map(out.raw(",\"cluster_links\":"), graph.clusterLinks(), (to, peers) -> peers(to, peers, false));
-            map(out.raw(",\"cluster_to_ipfs\":"), graph.clusterToIpfs(), (to, peer) -> to.quoted(peer.toString()));
+            out.raw(",\"ipfs_links\":").object(graph.ipfsLinks(), JsonRecords::peers);
+            out.raw(",\"cluster_links\":").object(graph.clusterLinks(), JsonRecords::peers);
+            out.raw(",\"cluster_to_ipfs\":").object(graph.clusterToIpfs(), JsonBuffer::peer);
             out.raw('}');
             return;
         }
         out.raw("{\"cluster_id\":").quoted(graph.clusterId().toString());
-        map(out.raw(",\"id_to_peername\":"), graph.peernames(), JsonBuffer::string);
-        map(out.raw(",\"ipfs_links\":"), graph.ipfsLinks(), (to, peers) -> peers(to, peers, false));
-        map(out.raw(",\"cluster_links\":"), graph.clusterLinks(), (to, peers) -> peers(to, peers, false));
-        map(out.raw(",\"cluster_trust_links\":"), graph.trustLinks(), JsonBuffer::bool);
-        map(out.raw(",\"cluster_to_ipfs\":"), graph.clusterToIpfs(), (to, peer) -> to.quoted(peer.toString()));
+        out.raw(",\"id_to_peername\":").object(graph.peernames(), JsonBuffer::string);
+        out.raw(",\"ipfs_links\":").object(graph.ipfsLinks(), JsonRecords::peers);
+        out.raw(",\"cluster_links\":").object(graph.clusterLinks(), JsonRecords::peers);
+        out.raw(",\"cluster_trust_links\":").object(graph.trustLinks(), JsonBuffer::bool);
+        out.raw(",\"cluster_to_ipfs\":").object(graph.clusterToIpfs(), JsonBuffer::peer);
         out.raw('}');
     }
 
@@ -127,13 +127,7 @@ final class JsonRecords {
     }
 
     static void differences(JsonBuffer out, List<SettingDifference> differences) {
-        out.value(json -> {
-            json.writeStartArray();
-            for (SettingDifference difference : differences) {
-                RecordWriter.difference(json, difference);
-            }
-            json.writeEndArray();
-        });
+        out.array(differences, (to, difference) -> to.value(json -> RecordWriter.difference(json, difference)));
     }
 
     static void imported(JsonBuffer out, PinsetImport.Progress progress) {
@@ -147,20 +141,16 @@ final class JsonRecords {
     static void bandwidth(JsonBuffer out, @Nullable Map<String, Bandwidth.Usage> byProtocol) {
         if (byProtocol == null) {
             out.raw("null");
-            return;
+        } else {
+            out.object(byProtocol, JsonRecords::usage);
         }
-        out.raw('{');
-        String separator = "";
-        for (Map.Entry<String, Bandwidth.Usage> entry : byProtocol.entrySet()) {
-            Bandwidth.Usage usage = entry.getValue();
-            out.raw(separator).string(entry.getKey());
-            out.raw(":{\"total_in\":").number(usage.totalInBytes());
-            out.raw(",\"total_out\":").number(usage.totalOutBytes());
-            out.raw(",\"rate_in\":").raw(rate(usage.rateIn()));
-            out.raw(",\"rate_out\":").raw(rate(usage.rateOut())).raw('}');
-            separator = ",";
-        }
-        out.raw('}');
+    }
+
+    private static void usage(JsonBuffer out, Bandwidth.Usage usage) {
+        out.raw("{\"total_in\":").number(usage.totalInBytes());
+        out.raw(",\"total_out\":").number(usage.totalOutBytes());
+        out.raw(",\"rate_in\":").raw(rate(usage.rateIn()));
+        out.raw(",\"rate_out\":").raw(rate(usage.rateOut())).raw('}');
     }
 
     private static String rate(double bytesPerSecond) {
@@ -179,13 +169,7 @@ final class JsonRecords {
     }
 
     static void names(JsonBuffer out, Collection<String> names) {
-        out.raw('[');
-        String separator = "";
-        for (String name : names) {
-            out.raw(separator).string(name);
-            separator = ",";
-        }
-        out.raw(']');
+        out.array(names, JsonBuffer::string);
     }
 
     static void cid(JsonBuffer out, @Nullable Cid cid) {
@@ -198,43 +182,7 @@ final class JsonRecords {
         }
     }
 
-    static void peers(JsonBuffer out, List<PeerId> peers, boolean nullWhenEmpty) {
-        if (peers.isEmpty() && nullWhenEmpty) {
-            out.raw("null");
-            return;
-        }
-        out.raw('[');
-        for (int i = 0; i < peers.size(); i++) {
-            out.raw(i == 0 ? "" : ",").peer(peers.get(i));
-        }
-        out.raw(']');
-    }
-
-    static void texts(JsonBuffer out, Map<String, String> texts, boolean nullWhenEmpty) {
-        if (texts.isEmpty() && nullWhenEmpty) {
-            out.raw("null");
-            return;
-        }
-        out.raw('{');
-        String separator = "";
-        for (Map.Entry<String, String> entry : texts.entrySet()) {
-            out.raw(separator).string(entry.getKey()).raw(':').string(entry.getValue());
-            separator = ",";
-        }
-        out.raw('}');
-    }
-
-    private interface Value<T> {
-        void write(JsonBuffer out, T value);
-    }
-
-    private static <T> void map(JsonBuffer out, Map<PeerId, T> map, Value<T> value) {
-        out.raw('{');
-        String separator = "";
-        for (Map.Entry<PeerId, T> entry : map.entrySet()) {
-            value.write(out.raw(separator).quoted(entry.getKey().toString()).raw(':'), entry.getValue());
-            separator = ",";
-        }
-        out.raw('}');
+    private static void peers(JsonBuffer out, List<PeerId> peers) {
+        out.array(peers, JsonBuffer::peer);
     }
 }

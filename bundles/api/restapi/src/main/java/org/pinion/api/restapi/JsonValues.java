@@ -78,30 +78,11 @@ final class JsonValues {
         } else if (value instanceof Alert alert) {
             JsonRecords.alert(out, alert);
         } else if (value instanceof Iterable<?> items) {
-            array(out, items, depth);
+            out.array(items, (to, item) -> write(to, item, depth + 1));
         } else {
-            object(out, value instanceof Map<?, ?> map ? map : components(value), depth);
+            Map<?, ?> fields = value instanceof Map<?, ?> map ? map : components(value);
+            out.object(fields, (to, field) -> write(to, field, depth + 1));
         }
-    }
-
-    private static void array(JsonBuffer out, Iterable<?> items, int depth) {
-        String separator = "";
-        out.raw('[');
-        for (Object item : items) {
-            write(out.raw(separator), item, depth + 1);
-            separator = ",";
-        }
-        out.raw(']');
-    }
-
-    private static void object(JsonBuffer out, Map<?, ?> fields, int depth) {
-        String separator = "";
-        out.raw('{');
-        for (Map.Entry<?, ?> field : fields.entrySet()) {
-            write(out.raw(separator).string(String.valueOf(field.getKey())).raw(':'), field.getValue(), depth + 1);
-            separator = ",";
-        }
-        out.raw('}');
     }
 
     private static Map<String, @Nullable Object> components(Object value) {
