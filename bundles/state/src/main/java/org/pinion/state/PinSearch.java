@@ -166,22 +166,6 @@ final class PinSearch {
 
     /** The pins as they are now: they may have changed since the row was read. */
     private Cursor<Pin> pins(Cursor<Cid> cids, PinQuery query) {
-        return new Cursor<>() {
-            @Override
-            public @Nullable Pin next() {
-                for (Cid cid = cids.next(); cid != null; cid = cids.next()) {
-                    Pin pin = pins.get(cid).filter(query::matches).orElse(null);
-                    if (pin != null) {
-                        return pin;
-                    }
-                }
-                return null;
-            }
-
-            @Override
-            public void close() {
-                cids.close();
-            }
-        };
+        return StoredPins.pins(cids, cid -> pins.get(cid).filter(query::matches).orElse(null));
     }
 }

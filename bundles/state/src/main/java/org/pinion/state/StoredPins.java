@@ -192,11 +192,12 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
                 .map(row -> IndexRows.cidOfTime(row.key()));
     }
 
-    private static Cursor<Pin> pins(Cursor<Row> rows, Function<Row, @Nullable Pin> read) {
+    /** The pins that these rows stand for, without those that {@code read} answers with null. */
+    static <R> Cursor<Pin> pins(Cursor<R> rows, Function<R, @Nullable Pin> read) {
         return new Cursor<>() {
             @Override
             public @Nullable Pin next() {
-                for (Row row = rows.next(); row != null; row = rows.next()) {
+                for (R row = rows.next(); row != null; row = rows.next()) {
                     Pin pin = read.apply(row);
                     if (pin != null) {
                         return pin;

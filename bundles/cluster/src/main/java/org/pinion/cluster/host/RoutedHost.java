@@ -54,10 +54,6 @@ public final class RoutedHost implements Host {
     private volatile @Nullable Routing routing;
     private volatile @Nullable PeerConnector connector;
 
-    RoutedHost(Host host) {
-        this(host, Map::of);
-    }
-
     /**
      * Wraps a host.
      *

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +38,7 @@ class RoutedHostTest {
     private static final Multiaddr ADDRESS = Multiaddr.parse("/ip4/10.0.0.9/tcp/1");
 
     private final FakeHost plain = new FakeHost();
-    private final RoutedHost host = new RoutedHost(plain);
+    private final RoutedHost host = new RoutedHost(plain, Map::of);
     private final FakeRouting routing = new FakeRouting();
 
     /** Knows where the peer 9 is, which can be reached only after it was found. */

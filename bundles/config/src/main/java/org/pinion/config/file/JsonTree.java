@@ -19,8 +19,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +38,6 @@ public final class JsonTree {
                     StreamReadConstraints.builder().maxNestingDepth(64).build())
             .build();
     private static final Pattern SOURCE = Pattern.compile("at \\[Source: [^\\]]*line: (\\d+), column: (\\d+)\\]");
-    private static final String HEX = "0123456789abcdef";
 
     private JsonTree() {}
 
@@ -160,8 +159,6 @@ public final class JsonTree {
             writeList(out, list, step, newline);
         } else if (value instanceof String text) {
             quote(out, text);
-        } else if (value instanceof BigDecimal number) {
-            out.append(number.toString());
         } else {
             out.append(value);
         }
@@ -227,9 +224,6 @@ public final class JsonTree {
     }
 
     private static void escape(StringBuilder out, char c) {
-        out.append("\\u");
-        for (int shift = 12; shift >= 0; shift -= 4) {
-            out.append(HEX.charAt(c >> shift & 15));
-        }
+        out.append("\\u").append(HexFormat.of().toHexDigits(c));
     }
 }

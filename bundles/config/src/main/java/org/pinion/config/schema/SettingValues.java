@@ -13,7 +13,6 @@
  */
 package org.pinion.config.schema;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,10 +60,6 @@ public final class SettingValues {
 
     public Duration duration(String path) {
         return (Duration) Objects.requireNonNullElse(byPath.get(path), Duration.ZERO);
-    }
-
-    BigDecimal decimal(String path) {
-        return (BigDecimal) Objects.requireNonNullElse(byPath.get(path), BigDecimal.ZERO);
     }
 
     public List<String> texts(String path) {

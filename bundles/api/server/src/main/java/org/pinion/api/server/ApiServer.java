@@ -238,11 +238,6 @@ public final class ApiServer implements RunningServer {
         }
     }
 
-    /** The API that owns this server. */
-    HttpApi api() {
-        return handler.own().api();
-    }
-
     /** Returns why another API cannot share addresses of this server, or null if it can. */
     @Nullable
     String conflict(ApiHandler candidate, List<Multiaddr> addresses) {

@@ -52,10 +52,6 @@ final class ShellCall extends ClientRun {
         return encoding;
     }
 
-    Services services() {
-        return services;
-    }
-
     <T> T service(Class<T> type) {
         return services.get(type);
     }

@@ -36,7 +36,6 @@ final class CborReader {
     static final int LIST = 4;
     static final int MAP = 5;
     static final int TAG = 6;
-    static final int SIMPLE = 7;
     static final int LINK_TAG = 42;
 
     private static final int BREAK = 0xff;

@@ -55,7 +55,7 @@ public final class DagCbor {
      * @throws IllegalArgumentException if the bytes are not dag-cbor, too long or nested too deeply
      */
     public static @Nullable Object decode(byte[] encoded) {
-        CborReader in = new CborReader(checked(encoded));
+        CborReader in = new CborReader(DataModel.checkSize("dag-cbor", encoded));
         Object value = in.value(0);
         in.end();
         return value;
@@ -67,7 +67,7 @@ public final class DagCbor {
      * @throws IllegalArgumentException as {@link #decode(byte[])}
      */
     public static List<Cid> links(byte[] encoded) {
-        CborReader in = new CborReader(checked(encoded));
+        CborReader in = new CborReader(DataModel.checkSize("dag-cbor", encoded));
         List<Cid> links = new ArrayList<>();
         in.skip(0, links);
         in.end();
@@ -100,13 +100,5 @@ public final class DagCbor {
             links.put(key, link);
         });
         return links;
-    }
-
-    private static byte[] checked(byte[] encoded) {
-        if (encoded.length > MAX_BLOCK_BYTES) {
-            throw new IllegalArgumentException(
-                    "dag-cbor block of " + encoded.length + " bytes, the limit is " + MAX_BLOCK_BYTES);
-        }
-        return encoded;
     }
 }

@@ -41,10 +41,6 @@ final class LocalIdentity {
         this.peername = peername;
     }
 
-    PeerId id() {
-        return id;
-    }
-
     /** Decides which pins this peer must hold. */
     PinAssignment assignment() {
         return assignment;

@@ -293,10 +293,6 @@ public final class JettyExchange implements Exchange {
         return writer.hasTrailer(name);
     }
 
-    int status() {
-        return writer.status();
-    }
-
     /**
      * Makes every later write fail with {@code UNAVAILABLE}, so that the handler ends with an error trailer. A blocked
      * read continues until the connection is closed.

@@ -82,10 +82,6 @@ public final class ResponseWriter implements AutoCloseable {
         status = value;
     }
 
-    int status() {
-        return status;
-    }
-
     void header(String name, String value) {
         headers.add(new Header(name, value));
     }

@@ -60,8 +60,4 @@ final class OperationQueue {
     int size() {
         return waiting.size();
     }
-
-    void clear() {
-        waiting.clear();
-    }
 }

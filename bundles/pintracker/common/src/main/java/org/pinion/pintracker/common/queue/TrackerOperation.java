@@ -26,7 +26,6 @@ public final class TrackerOperation {
     private volatile int attempts;
     private volatile long sinceMillis;
     private int turns;
-    private boolean cancelled;
     private @Nullable CompletableFuture<Void> work;
     private @Nullable OperationQueue queue;
     private long number;
@@ -71,10 +70,6 @@ public final class TrackerOperation {
 
     public long sinceMillis() {
         return sinceMillis;
-    }
-
-    boolean isCancelled() {
-        return cancelled;
     }
 
     /** How often the operation was started, including the starts that were preempted. */
@@ -122,7 +117,6 @@ public final class TrackerOperation {
     }
 
     void cancel() {
-        cancelled = true;
         dequeue();
         CompletableFuture<Void> current = work;
         if (current != null) {
