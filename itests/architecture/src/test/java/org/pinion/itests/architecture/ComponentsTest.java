@@ -52,6 +52,7 @@ class ComponentsTest {
 
     private static final Set<String> ONLY_TOLD = Set.of(
             "org.pinion.api.server.clusterhost org.pinion.spi.consensus.Consensus",
+            "org.pinion.cli.shell.ClusterCommands org.pinion.spi.endpoint.EndpointRegistry",
             "org.pinion.supervision.Supervisor org.pinion.spi.cluster.Health",
             "org.pinion.supervision.SystemdNotice org.pinion.spi.cluster.Health");
 
@@ -133,6 +134,7 @@ class ComponentsTest {
         assertThat(component.provided())
                 .allMatch(service -> service.startsWith("org.pinion.spi.")
                         || service.startsWith("org.pinion.libp2p.api.")
+                        || service.equals("org.apache.felix.service.command.CommandSessionListener")
                         || service.startsWith(component.row().rootPackage() + "."));
     }
 

@@ -27,7 +27,7 @@ record ManualPage(Path path, String text) {
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]*`");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} (.+)$");
-    private static final Pattern GENERATED = Pattern.compile("(?s)<!-- keys of .*?<!-- end of keys -->");
+    private static final Pattern GENERATED = Pattern.compile("(?s)<!-- The rest of this page is generated.*");
 
     static List<ManualPage> all() throws IOException {
         try (Stream<Path> docs = Files.walk(Bundles.ROOT.resolve("docs"));

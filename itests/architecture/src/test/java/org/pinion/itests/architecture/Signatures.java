@@ -14,11 +14,14 @@
 package org.pinion.itests.architecture;
 
 import aQute.bnd.differ.DiffPluginImpl;
+import aQute.bnd.osgi.FileResource;
 import aQute.bnd.osgi.Jar;
 import aQute.bnd.service.diff.Delta;
 import aQute.bnd.service.diff.Tree;
 import aQute.bnd.service.diff.Type;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,6 +54,7 @@ record Signatures(Map<String, Tree> packages) {
         for (Bundles.Row row : bundles) {
             try (JarFile file = row.jar();
                     Jar jar = new Jar(row.symbolicName(), new File(file.getName()))) {
+                addSuperclasses(jar, row, bundles);
                 for (Tree tree : TREES.tree(jar).get("<api>").getChildren()) {
                     if (tree.getType() == Type.PACKAGE) {
                         packages.put(tree.getName(), TREES.deserialize(withoutJdk(tree.serialize())));
@@ -59,6 +63,19 @@ record Signatures(Map<String, Tree> packages) {
             }
         }
         return new Signatures(packages);
+    }
+
+    /** bnd lists inherited methods only if the superclass is in the same jar. */
+    private static void addSuperclasses(Jar jar, Bundles.Row row, List<Bundles.Row> bundles) throws Exception {
+        for (Bundles.Row library : bundles) {
+            if (row.layer() > 2 && row.ours().contains(library.rootPackage())) {
+                try (Stream<Path> files = Files.walk(library.classes())) {
+                    for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+                        jar.putResource(library.classes().relativize(file).toString(), new FileResource(file));
+                    }
+                }
+            }
+        }
     }
 
     /** Annotations of inherited methods differ from one JDK to the next. */

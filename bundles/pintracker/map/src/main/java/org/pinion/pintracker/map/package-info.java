@@ -11,6 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
+/** The pin tracker that keeps all statuses in memory. */
 @NullMarked
 package org.pinion.pintracker.map;
 

@@ -11,6 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
+/** Counts connections, streams and protocol events for the metrics of a host. */
 @NullMarked
 package org.pinion.libp2p.host.counts;
 

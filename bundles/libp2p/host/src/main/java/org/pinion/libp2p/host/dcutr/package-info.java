@@ -11,6 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
+/** Hole punching: replaces a relayed connection by a direct one (DCUtR). */
 @NullMarked
 package org.pinion.libp2p.host.dcutr;
 

@@ -11,6 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
+/** Sends and receives the length-prefixed messages of short request and response protocols. */
 @NullMarked
 package org.pinion.libp2p.host.exchange;
 

@@ -11,6 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
+/** Port mapping at the router, by PCP, NAT-PMP and UPnP. */
 @NullMarked
 package org.pinion.libp2p.host.portmap;
 
