@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's blocks. They are put in groups of one codec and hash, each one request that can be answered only when it was
- * read: neither side waits for the other. Blocks: worker threads only.
+ * Stores and reads the node's blocks. They are sent in groups of one codec and hash, each a request of its own. A group that is
+ * full by its size goes as a {@link CarImport}, all others by {@code block/put}. Calls block: worker threads only.
  */
 final class BlockCalls {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.ipfshttp");
@@ -59,6 +59,7 @@ final class BlockCalls {
     private final KuboRpc rpc;
     private final IpfsHttpSettings settings;
     private final Executor answers;
+    private volatile boolean nodeImports = true;
 
     /** Reads answers on threads of {@code answers}. */
     BlockCalls(KuboRpc rpc, IpfsHttpSettings settings, Executor answers) {
@@ -103,8 +104,9 @@ final class BlockCalls {
      *
      * @param call its request
      * @param stored when the node said that it has all of it
+     * @param imported its blocks if the request is an import, else empty
      */
-    private record Sent(KuboRpc.Call call, CompletableFuture<Void> stored) {
+    private record Sent(KuboRpc.Call call, CompletableFuture<Void> stored, List<Block> imported) {
         void await() {
             try {
                 stored.get();
@@ -127,12 +129,9 @@ final class BlockCalls {
         try {
             for (Block block = blocks.next(); block != null && !stop.getAsBoolean(); block = blocks.next()) {
                 any = true;
-                boolean fits = group.size() < GROUP_BLOCKS && bytes + block.data().length <= GROUP_BYTES;
-                if (!group.isEmpty()
-                        && !(fits
-                                && Format.of(block.cid())
-                                        .equals(Format.of(group.get(0).cid())))) {
-                    send(group, sent);
+                boolean full = bytes + block.data().length > GROUP_BYTES;
+                if (!group.isEmpty() && (full || group.size() == GROUP_BLOCKS || !sameFormat(block, group.get(0)))) {
+                    send(group, full, sent);
                     group.clear();
                     bytes = 0;
                 }
@@ -142,11 +141,14 @@ final class BlockCalls {
             if (!any) {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, "BlockStream: no blocks to peek in blocks channel");
             }
-            if (!group.isEmpty()) {
-                send(group, sent);
+            // Only block/put wakes a pin that is waiting for a block. Once the root has done that, the rest must be
+            // there.
+            while (sent.stream().anyMatch(earlier -> !earlier.imported().isEmpty())) {
+                awaitOldest(sent);
             }
+            send(group, false, sent);
             while (!sent.isEmpty()) {
-                sent.remove().await();
+                awaitOldest(sent);
             }
         } finally {
             // after a failure nobody asks for the rest
@@ -154,10 +156,45 @@ final class BlockCalls {
         }
     }
 
-    private void send(List<Block> group, Deque<Sent> sent) {
+    private static boolean sameFormat(Block one, Block other) {
+        return Format.of(one.cid()).equals(Format.of(other.cid()));
+    }
+
+    private void send(List<Block> group, boolean full, Deque<Sent> sent) {
         if (sent.size() == GROUPS_UNDER_WAY) {
-            sent.remove().await();
+            awaitOldest(sent);
         }
+        sent.add(full && nodeImports ? startImport(List.copyOf(group)) : startPut(group));
+    }
+
+    /** An import that fails is repeated by block/put: the node may forbid imports, or be unable to decode these blocks. */
+    private void awaitOldest(Deque<Sent> sent) {
+        Sent oldest = sent.element();
+        try {
+            oldest.await();
+        } catch (ClusterException failure) {
+            if (oldest.imported().isEmpty()
+                    || failure.code() == ErrorCode.TIMEOUT
+                    || Thread.currentThread().isInterrupted()) {
+                throw failure;
+            }
+            sent.remove();
+            sent.addFirst(startPut(oldest.imported()));
+            sent.element().await();
+            if (nodeImports) {
+                nodeImports = false;
+                LOG.info("adds use only block/put from now on, because dag/import failed: {}", failure.getMessage());
+            }
+        }
+        sent.remove();
+    }
+
+    private Sent startImport(List<Block> group) {
+        KuboRpc.Call call = rpc.call(CarImport.COMMAND, settings.requestTimeout(), CarImport.body(group, BOUNDARY));
+        return new Sent(call, readResponse(call, () -> CarImport.confirm(call, group.size())), group);
+    }
+
+    private Sent startPut(List<Block> group) {
         Format format = Format.of(group.get(0).cid());
         Set<Multihash> missing = new HashSet<>();
         // each buffer is a write of its own: what is between two blocks is one
@@ -176,11 +213,14 @@ final class BlockCalls {
                 "multipart/form-data; boundary=" + BOUNDARY, body.toArray(ByteBuffer[]::new));
         KuboRpc.Call call = rpc.call(format.command(), settings.requestTimeout(), content);
         int count = group.size();
+        return new Sent(call, readResponse(call, () -> answer(call, missing, count)), List.of());
+    }
+
+    private CompletableFuture<Void> readResponse(KuboRpc.Call call, Runnable check) {
         CompletableFuture<Void> stored = new CompletableFuture<>();
-        sent.add(new Sent(call, stored));
         Runnable reading = () -> {
             try (call) {
-                answer(call, missing, count);
+                check.run();
                 stored.complete(null);
             } catch (RuntimeException e) {
                 stored.completeExceptionally(e);
@@ -192,6 +232,7 @@ final class BlockCalls {
             LOG.debug("reading the response inline: {}", busy.getMessage());
             reading.run();
         }
+        return stored;
     }
 
     private static void answer(KuboRpc.Call call, Set<Multihash> missing, int count) {

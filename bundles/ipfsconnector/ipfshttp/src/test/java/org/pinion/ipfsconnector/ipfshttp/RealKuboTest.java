@@ -100,10 +100,11 @@ class RealKuboTest {
         return builder;
     }
 
-    private void run(String... arguments) throws IOException, InterruptedException {
+    private String run(String... arguments) throws IOException, InterruptedException {
         Process process = command(arguments).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     @AfterEach
@@ -205,6 +206,28 @@ class RealKuboTest {
         assertThat(removed).isPositive();
         assertThat(ipfs.stat().join().storageMaxBytes()).isPositive();
         assertThat(ipfs.swarmPeers().join()).isEmpty();
+    }
+
+    @Test
+    void largeBlocksAreImportedAndThoseThatKuboCannotDecodeAreStoredAllTheSame() throws Exception {
+        List<Block> raw = CarImportTest.megabyteBlocks(Cid.RAW, 9);
+        List<Block> malformed = CarImportTest.megabyteBlocks(Cid.DAG_PB, 9);
+        ipfs.putBlocks(Cursor.of(raw)).join();
+        // of nine blocks, the two full groups of four would have needed a block/put each
+        assertThat(requests("block/put")).isEqualTo(1);
+        ipfs.putBlocks(Cursor.of(malformed)).join();
+        for (List<Block> blocks : List.of(raw, malformed)) {
+            blocks.forEach(
+                    block -> assertThat(ipfs.getBlock(block.cid()).join()).isEqualTo(block.data()));
+        }
+    }
+
+    /** How often Kubo has run a command, by its own log of requests. */
+    private long requests(String command) throws IOException, InterruptedException {
+        return run("diag", "cmds")
+                .lines()
+                .filter(line -> line.startsWith(command))
+                .count();
     }
 
     @Test
