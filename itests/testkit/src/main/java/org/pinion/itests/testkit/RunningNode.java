@@ -307,6 +307,11 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         return cid;
     }
 
+    /** Removes a block that no pin holds. */
+    public void remove(Cid cid) {
+        reference(NodeBlocks.class).remove(cid);
+    }
+
     /** Stores a file of one raw block. */
     public Cid putFile(String content) {
         return put(Cid.RAW, content.getBytes(UTF_8));

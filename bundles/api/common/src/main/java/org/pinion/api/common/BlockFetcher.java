@@ -36,6 +36,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     private static final int MAX_AHEAD = 16;
 
     private static final int MAX_UPCOMING = 20_000;
+    private static final byte DAG_PB_DATA_TAG = 0x0a;
 
     private final EmbeddedNode node;
     private final RequestDeadline deadline;
@@ -101,7 +102,9 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     }
 
     private void expect(Cid cid, byte[] data) {
-        if (cid.codec() == Cid.RAW) {
+        // Canonical dag-pb has its links before its data, so this is a leaf, and decoding it would only copy it.
+        boolean leaf = cid.codec() == Cid.DAG_PB && data.length > 0 && data[0] == DAG_PB_DATA_TAG;
+        if (leaf || cid.codec() == Cid.RAW) {
             return;
         }
         List<Cid> links;

@@ -60,12 +60,17 @@ public final class Exchanges {
 
     /** Sends a whole response of one line of plain text, and waits for the write. */
     public static void sendText(Exchange exchange, int status, String message) throws IOException {
+        await(startText(exchange, status, message));
+    }
+
+    /** Starts a whole response of one line of plain text, without blocking. */
+    public static CompletionStage<Void> startText(Exchange exchange, int status, String message) {
         byte[] text = (message + "\n").getBytes(StandardCharsets.UTF_8);
         exchange.status(status)
                 .header("Content-Type", "text/plain; charset=utf-8")
                 .header("X-Content-Type-Options", "nosniff")
                 .header("Content-Length", Integer.toString(text.length));
-        await(exchange.write(ByteBuffer.wrap(text)));
+        return exchange.write(ByteBuffer.wrap(text));
     }
 
     /**

@@ -29,10 +29,12 @@ import org.pinion.ipld.multiformats.Cid;
 final class FileHeadReader {
     private final BlockSource network;
     private final BlockSource local;
+    private final LookupCache cache;
     private boolean mayFetch;
 
     /** @param local fails with a {@link KuboApiException} for a block that is not stored here */
-    FileHeadReader(BlockSource network, BlockSource local) {
+    FileHeadReader(BlockSource network, BlockSource local, LookupCache cache) {
+        this.cache = cache;
         this.network = network;
         this.local = local;
     }
@@ -40,6 +42,10 @@ final class FileHeadReader {
     /** The file's media type, or null if its first block is neither stored here nor part of the range. */
     @Nullable
     String sniff(Cid file, long size, ByteRange range) throws IOException {
+        String known = cache.mediaType(file);
+        if (known != null) {
+            return known;
+        }
         byte[] head = new byte[(int) Math.min(size, ContentSniffer.HEAD_BYTES)];
         long needed = range.from() == 0 ? range.length() : 0;
         int filled = 0;
@@ -58,6 +64,13 @@ final class FileHeadReader {
                 throw absent;
             }
         }
-        return filled == 0 && size > 0 ? null : ContentSniffer.typeOf(Arrays.copyOf(head, filled), filled == size);
+        if (filled == 0 && size > 0) {
+            return null;
+        }
+        String type = ContentSniffer.typeOf(Arrays.copyOf(head, filled), filled == size);
+        if (filled == head.length) {
+            cache.putMediaType(file, type);
+        }
+        return type;
     }
 }

@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
@@ -43,6 +42,7 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
+import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +76,7 @@ public final class GatewayApi implements HttpApi {
     private final EmbeddedNode node;
     private final Executors executors;
     private final Workers workers;
+    private final LookupCache cache = new LookupCache(LookupCache.ENTRIES);
 
     /** Validates the section. The node is looked up by the first request. */
     @Activate
@@ -122,20 +123,17 @@ public final class GatewayApi implements HttpApi {
     @Override
     public List<Route> routes() {
         return Stream.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS")
-                .map(method -> new Route(method, method, "/{path...}", this::answer))
+                .map(method -> new Route(method, method, "/{path...}", (NonBlockingHandler) this::start))
                 .toList();
     }
 
     @Override
     public void fail(Exchange exchange, int status, String message) {
-        try {
-            Exchanges.sendText(exchange, status, message);
-        } catch (IOException gone) {
-            LOG.debug("client left: {}", gone.getMessage());
-        }
+        // This may run on the selector thread, which must not wait for a client.
+        Exchanges.startText(exchange, status, message);
     }
 
-    private CompletionStage<Void> answer(Exchange exchange) throws IOException {
+    private CompletionStage<Void> start(Exchange exchange) {
         String method = exchange.request().method();
         crossOrigin(exchange);
         if (method.equals("OPTIONS")) {
@@ -144,8 +142,7 @@ public final class GatewayApi implements HttpApi {
         }
         if (!method.equals("GET") && !method.equals("HEAD")) {
             exchange.header("Allow", METHODS);
-            Exchanges.sendText(exchange, 405, "Method " + method + " not allowed: read only access");
-            return CompletableFuture.completedFuture(null);
+            return Exchanges.startText(exchange, 405, "Method " + method + " not allowed: read only access");
         }
         return Exchanges.submit(workers, "too many requests are running; try again later", () -> run(exchange));
     }
@@ -201,7 +198,9 @@ public final class GatewayApi implements HttpApi {
             if (DelegatedRoutingRequest.matches(exchange)) {
                 DelegatedRoutingRequest.answer(exchange, node, deadline);
             } else {
-                new GatewayRequest(exchange, blocks, local, deadline.epochSeconds()).answer();
+                // A response without a body reads no content, so only its lookups show that the blocks are available.
+                boolean probe = cached || exchange.request().method().equals("HEAD");
+                new GatewayRequest(exchange, blocks, local, probe ? LookupCache.NONE : cache, deadline.epochSeconds()).answer();
             }
         } catch (GatewayException e) {
             refuse(exchange, e.status(), e);

@@ -36,13 +36,13 @@ final class GatewayRedirects {
     static boolean toCanonicalUrl(Exchange exchange) throws IOException {
         Exchange.Request request = exchange.request();
         String path = rawPath(request);
-        String clean = path.matches("/ip[fn]s") ? path + "/" : IpfsPath.normalize(path);
+        String clean = path.equals("/ipfs") || path.equals("/ipns") ? path + "/" : IpfsPath.normalize(path);
         if (!clean.equals(path)) {
             redirect(exchange, 307, clean + rawQuery(request));
         } else if (path.startsWith("/ipfs/ipfs/") || path.startsWith("/ipfs/ipns/")) {
             // Some clients append a whole content path to the gateway's /ipfs/.
             redirect(exchange, 301, path.substring("/ipfs".length()) + rawQuery(request));
-        } else if (path.matches("/ip[fn]s/") && !request.parameter("uri").isEmpty()) {
+        } else if ((path.equals("/ipfs/") || path.equals("/ipns/")) && !request.parameter("uri").isEmpty()) {
             redirect(exchange, 301, contentPath(request.parameter("uri")));
         } else {
             return false;

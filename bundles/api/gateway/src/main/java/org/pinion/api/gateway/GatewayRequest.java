@@ -52,6 +52,7 @@ final class GatewayRequest {
     private final BlockSource local;
     private final CarExport carExport;
     private final UnixFsReader reader;
+    private final LookupCache cache;
     private final long now;
     private final GatewayPath path;
     private final ResponseFormat format;
@@ -63,7 +64,8 @@ final class GatewayRequest {
      * @param local gives the blocks that are stored here and never fetches one
      * @param now seconds since 1970, for archives of files without a modification time
      */
-    GatewayRequest(Exchange exchange, BlockSource blocks, BlockSource local, long now) throws IOException {
+    GatewayRequest(Exchange exchange, BlockSource blocks, BlockSource local, LookupCache cache, long now) throws IOException {
+        this.cache = cache;
         this.now = now;
         this.exchange = exchange;
         this.request = exchange.request();
@@ -79,7 +81,10 @@ final class GatewayRequest {
         }
         this.format = ResponseFormat.of(request);
         contentLocation(exchange, format);
-        this.resolved = path.resolve(format.kind() == ResponseFormat.Kind.CAR ? carExport::readPathBlock : blocks);
+        // A CAR includes the blocks of its path, so it has to read them.
+        this.resolved = format.kind() == ResponseFormat.Kind.CAR
+                ? path.resolve(carExport::readPathBlock)
+                : cache.path(path.text(), () -> path.resolve(blocks));
     }
 
     void answer() throws IOException {
@@ -116,7 +121,7 @@ final class GatewayRequest {
 
     private GatewayResponse response(String etag, String cacheControl, @Nullable Instant modified) {
         return new GatewayResponse(exchange, etag, cacheControl, modified)
-                .header("X-Ipfs-Path", path.text().replaceAll("[\\r\\n]", " "))
+                .header("X-Ipfs-Path", path.text().replace('\r', ' ').replace('\n', ' '))
                 .header(
                         "X-Ipfs-Roots",
                         resolved.blocks().stream().map(Cid::toString).collect(Collectors.joining(",")));
@@ -218,7 +223,7 @@ final class GatewayRequest {
         } else if (cid.codec() != Cid.RAW && cid.codec() != Cid.DAG_PB) {
             bytes(cid, "application/octet-stream", blocks.get(cid));
         } else {
-            UnixFsStat stat = reader.stat(cid);
+            UnixFsStat stat = cache.stat(cid, () -> reader.stat(cid));
             if (stat.isDirectory()) {
                 directory(cid);
             } else if (stat.type() == UnixFsType.SYMLINK) {
@@ -259,7 +264,7 @@ final class GatewayRequest {
         ByteRange range = response.selectRange(stat.fileBytes());
         String type = MediaTypes.ofName(request.parameter("filename").isEmpty() ? name : request.parameter("filename"));
         if (type == null) {
-            type = new FileHeadReader(blocks, local).sniff(cid, stat.fileBytes(), range);
+            type = new FileHeadReader(blocks, local, cache).sniff(cid, stat.fileBytes(), range);
         }
         if (type != null) {
             response.header("Content-Type", type);
@@ -287,7 +292,7 @@ final class GatewayRequest {
             listing(cid);
             return;
         }
-        UnixFsStat stat = reader.stat(index);
+        UnixFsStat stat = cache.stat(index, () -> reader.stat(index));
         if (stat.isDirectory()) {
             listing(cid);
         } else {

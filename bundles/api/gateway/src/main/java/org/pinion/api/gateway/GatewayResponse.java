@@ -36,11 +36,14 @@ final class GatewayResponse {
     static final String ONE_WEEK = "public, max-age=604800, stale-while-revalidate=2678400";
 
     private static final int BUFFER_BYTES = 64 << 10;
+    /** The JDK copies each write into a direct buffer of its size, which the thread then keeps. */
+    private static final int MAX_WRITE_BYTES = 256 << 10;
 
     private final Exchange exchange;
     private final Preconditions conditions;
     private final Map<String, String> headers = new LinkedHashMap<>();
     private int status = 200;
+    private int bufferBytes = BUFFER_BYTES;
 
     /** Writes a body. */
     interface Content {
@@ -110,6 +113,7 @@ final class GatewayResponse {
             header("Content-Range", "bytes " + range.from() + "-" + (range.from() + range.length() - 1) + "/" + size);
         }
         header("Content-Length", Long.toString(range.length()));
+        bufferBytes = (int) Math.min(BUFFER_BYTES, range.length() + 1);
         return range;
     }
 
@@ -125,7 +129,7 @@ final class GatewayResponse {
      */
     void send(Content content) throws IOException {
         if (!exchange.request().method().equals("HEAD")) {
-            OutputStream out = new BufferedOutputStream(new Body(), BUFFER_BYTES);
+            OutputStream out = new BufferedOutputStream(new Body(), bufferBytes);
             try {
                 content.writeTo(out);
             } catch (IOException | RuntimeException failure) {
@@ -165,7 +169,10 @@ final class GatewayResponse {
         @Override
         public void write(byte[] data, int offset, int length) throws IOException {
             applyHead();
-            Exchanges.await(exchange.write(ByteBuffer.wrap(data, offset, length)));
+            for (int sent = 0; sent < length; sent += MAX_WRITE_BYTES) {
+                int size = Math.min(MAX_WRITE_BYTES, length - sent);
+                Exchanges.await(exchange.write(ByteBuffer.wrap(data, offset + sent, size)));
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ package org.pinion.ipld.dag.unixfs;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -132,6 +133,18 @@ final class FileStream extends InputStream {
         System.arraycopy(current, at, target, offset, count);
         at += count;
         return count;
+    }
+
+    /** Writes at most {@code limit} bytes straight from the blocks, and returns their number. */
+    long writeTo(OutputStream out, long limit) throws IOException {
+        long written = 0;
+        while (written < limit && fill()) {
+            int count = (int) Math.min(limit - written, current.length - at);
+            out.write(current, at, count);
+            at += count;
+            written += count;
+        }
+        return written;
     }
 
     /** Passes over whole subtrees without getting them. */

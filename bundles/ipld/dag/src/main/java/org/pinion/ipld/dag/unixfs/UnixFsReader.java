@@ -30,8 +30,6 @@ import org.pinion.ipld.multiformats.Cid;
  * {@link IOException}s that name the block. It trusts the source for the hashes of blocks.
  */
 public final class UnixFsReader {
-    private static final int COPY_BYTES = 64 << 10;
-
     private final NodeReader nodes;
 
     public UnixFsReader(BlockSource source) {
@@ -76,6 +74,10 @@ public final class UnixFsReader {
      * @throws IOException if the root cannot be had or is not a file
      */
     public InputStream open(Cid file, long offsetBytes) throws IOException {
+        return stream(file, offsetBytes);
+    }
+
+    private FileStream stream(Cid file, long offsetBytes) throws IOException {
         if (offsetBytes < 0) {
             throw new IllegalArgumentException("offset must not be negative: " + offsetBytes);
         }
@@ -91,17 +93,9 @@ public final class UnixFsReader {
         if (lengthBytes <= 0) {
             return;
         }
-        byte[] buffer = new byte[COPY_BYTES];
-        long left = lengthBytes;
-        try (InputStream in = open(file, offsetBytes)) {
-            while (left > 0) {
-                int size = in.read(buffer, 0, (int) Math.min(buffer.length, left));
-                if (size < 0) {
-                    throw new IOException("file " + file + " ends " + left + " bytes too early");
-                }
-                out.write(buffer, 0, size);
-                left -= size;
-            }
+        long left = lengthBytes - stream(file, offsetBytes).writeTo(out, lengthBytes);
+        if (left > 0) {
+            throw new IOException("file " + file + " ends " + left + " bytes too early");
         }
     }
 

@@ -1,0 +1,110 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.unixfs.ResolvedPath;
+import org.pinion.ipld.dag.unixfs.UnixFsStat;
+import org.pinion.ipld.multiformats.Cid;
+
+/**
+ * Caches what the gateway derives from immutable blocks before it sends a file: where a path leads, the file's size, and
+ * its sniffed media type. Entries never become wrong, so they need no invalidation. Content is not cached: every response
+ * reads its bytes from the blockstore, which detects damage and removal. Thread-safe.
+ */
+final class LookupCache {
+    /** Stores nothing, for requests that ask whether their blocks are present. */
+    static final LookupCache NONE = new LookupCache(0);
+
+    /** With the limits below, an entry has at most about 3 kB, and usually a tenth of that. */
+    static final int ENTRIES = 2048;
+
+    private static final int MAX_PATH_CHARS = 512;
+    private static final int MAX_PATH_BLOCKS = 12;
+    private static final int MAX_DIGEST_BYTES = 64;
+
+    private final int capacity;
+    private final Map<String, ResolvedPath> paths = leastRecentlyUsedFirst();
+    private final Map<Cid, UnixFsStat> stats = leastRecentlyUsedFirst();
+    private final Map<Cid, String> mediaTypes = leastRecentlyUsedFirst();
+
+    /** Reads blocks to compute a value that is not cached. */
+    interface Lookup<T> {
+        T get() throws IOException;
+    }
+
+    /** @param capacity the number of entries of each kind */
+    LookupCache(int capacity) {
+        this.capacity = capacity;
+    }
+
+    private static <K, V> Map<K, V> leastRecentlyUsedFirst() {
+        return new LinkedHashMap<>(16, 0.75f, true);
+    }
+
+    ResolvedPath path(String text, Lookup<ResolvedPath> lookup) throws IOException {
+        ResolvedPath resolved = get(paths, text);
+        if (resolved == null) {
+            resolved = lookup.get();
+            if (text.length() <= MAX_PATH_CHARS
+                    && resolved.remainder().isEmpty()
+                    && resolved.blocks().size() <= MAX_PATH_BLOCKS
+                    && resolved.blocks().stream().allMatch(LookupCache::isShort)) {
+                put(paths, text, resolved);
+            }
+        }
+        return resolved;
+    }
+
+    UnixFsStat stat(Cid cid, Lookup<UnixFsStat> lookup) throws IOException {
+        UnixFsStat stat = get(stats, cid);
+        if (stat == null) {
+            stat = lookup.get();
+            if (isShort(cid)) {
+                put(stats, cid, stat);
+            }
+        }
+        return stat;
+    }
+
+    @Nullable
+    String mediaType(Cid file) {
+        return get(mediaTypes, file);
+    }
+
+    void putMediaType(Cid file, String type) {
+        if (isShort(file)) {
+            put(mediaTypes, file, type);
+        }
+    }
+
+    /** An identity CID contains its block, and can be as large. */
+    private static boolean isShort(Cid cid) {
+        return cid.multihash().digestSize() <= MAX_DIGEST_BYTES;
+    }
+
+    private synchronized <K, V> @Nullable V get(Map<K, V> entries, K key) {
+        return entries.get(key);
+    }
+
+    private synchronized <K, V> void put(Map<K, V> entries, K key, V value) {
+        entries.put(key, value);
+        if (entries.size() > capacity) {
+            entries.remove(entries.keySet().iterator().next());
+        }
+    }
+}
