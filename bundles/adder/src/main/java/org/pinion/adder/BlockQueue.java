@@ -13,14 +13,17 @@
  */
 package org.pinion.adder;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.rpc.NodeWithMeta;
 
 /**
@@ -33,30 +36,67 @@ final class BlockQueue implements Cursor<NodeWithMeta> {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private long bytes;
+    private long takenBytes;
     private boolean ended;
     private boolean aborted;
     private boolean abandoned;
 
-    /** A queue of that many bytes; a larger block passes alone. */
+    /** Creates a queue that is full from {@code maxBytes} on. */
     BlockQueue(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Queues a block, waiting for room; false when the destination has given up. */
-    boolean put(NodeWithMeta block) throws InterruptedException {
+    /** Waits until the queue is not full, or the destination has given up; false after the timeout. */
+    boolean awaitCapacity(Duration timeout) throws InterruptedException {
         lock.lock();
         try {
-            while (!abandoned && bytes > 0 && bytes + block.data().length > maxBytes) {
-                changed.await();
+            long left = timeout.toNanos();
+            while (!abandoned && bytes >= maxBytes) {
+                if (left <= 0) {
+                    return false;
+                }
+                left = changed.awaitNanos(left);
             }
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Queues a block without waiting; false if the destination has given up. */
+    boolean put(NodeWithMeta block) {
+        lock.lock();
+        try {
             if (abandoned) {
                 return false;
             }
             queued.add(block);
-            // small blocks cost memory too
-            bytes += block.data().length + 256;
+            bytes += weight(block);
             changed.signalAll();
             return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The bytes that a block counts in queues; small blocks cost memory too. */
+    static long weight(NodeWithMeta block) {
+        return (long) block.data().length + PushStream.BLOCK_OVERHEAD_BYTES;
+    }
+
+    long queuedBytes() {
+        return read(() -> bytes);
+    }
+
+    /** The bytes that the destination has taken. */
+    long takenBytes() {
+        return read(() -> takenBytes);
+    }
+
+    private long read(LongSupplier value) {
+        lock.lock();
+        try {
+            return value.getAsLong();
         } finally {
             lock.unlock();
         }
@@ -94,7 +134,8 @@ final class BlockQueue implements Cursor<NodeWithMeta> {
             }
             NodeWithMeta block = queued.poll();
             if (block != null) {
-                bytes -= block.data().length + 256;
+                bytes -= weight(block);
+                takenBytes += weight(block);
                 changed.signalAll();
             }
             return block;

@@ -40,13 +40,11 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.rpc.RpcClient;
 
 /**
  * Adds files: the calling thread reads and hashes, destinations store meanwhile; then every root is pinned with the peers
@@ -54,21 +52,17 @@ import org.pinion.spi.rpc.RpcClient;
  */
 @Component(service = Adder.class)
 public final class ClusterAdder implements Adder {
-    private static final int DIAL_THREADS = 16;
-    private static final int WAITING_DIALS = 256;
     /** More copies than anybody has peers: the allocator then names all that could hold a pin, best first. */
     private static final int MAX_RANKED = 10_000;
 
     private final PeerId self;
-    private final Workers dialers;
+    private final Destinations destinations;
     private final Parts parts;
     private final Part<Pinset> pinset;
     /** For the default replication. */
     private final Part<ClusterConfig> config;
 
-    private final Part<IpfsBlocks> blocks;
     private final Elsewhere elsewhere;
-    private final Part<RpcClient> rpc;
     /** The blocks of an IPFS node in this process, where there is one. */
     private final Part<NodeBlocks> node;
 
@@ -76,13 +70,11 @@ public final class ClusterAdder implements Adder {
     @Activate
     public ClusterAdder(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
         self = secrets.peerId();
-        dialers = executors.workers("adder", DIAL_THREADS, WAITING_DIALS);
         parts = new Parts(context);
         pinset = parts.of(Pinset.class);
         config = parts.of(ClusterConfig.class);
-        blocks = parts.of(IpfsBlocks.class);
-        elsewhere = new Elsewhere(blocks, parts.of(IpfsSwarm.class));
-        rpc = parts.of(RpcClient.class);
+        elsewhere = new Elsewhere(parts.of(IpfsBlocks.class), parts.of(IpfsSwarm.class));
+        destinations = new Destinations(self, parts, executors);
         node = parts.of(NodeBlocks.class);
     }
 
@@ -90,7 +82,7 @@ public final class ClusterAdder implements Adder {
     @Deactivate
     void close() {
         parts.close();
-        dialers.close();
+        destinations.close();
     }
 
     @Override
@@ -101,7 +93,7 @@ public final class ClusterAdder implements Adder {
         Ports ports = new Ports(
                 self,
                 first -> route(Pin.of(first, options), params.local() && !params.shard()),
-                this::destination,
+                destinations,
                 this::pin,
                 cid -> pinset.get().get(cid).map(Pin::type).orElse(PinType.BAD));
         LastLine lines = new LastLine(output);
@@ -162,10 +154,6 @@ public final class ClusterAdder implements Adder {
     private boolean isHere(Cid cid) {
         NodeBlocks current = node.now();
         return current != null && current.contains(cid);
-    }
-
-    private Destination destination(PeerId peer) {
-        return peer.equals(self) ? Destination.here(self, blocks) : Destination.remote(peer, rpc, dialers);
     }
 
     private static <T> T await(CompletionStage<T> stage) {

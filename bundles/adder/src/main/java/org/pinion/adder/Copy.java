@@ -13,34 +13,77 @@
  */
 package org.pinion.adder;
 
-import java.util.LinkedHashMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.rpc.NodeWithMeta;
 
 /**
- * What one peer gets of an add. Each hash function has a stream of its own: peers of the reference store a whole stream
- * under the function of its first block. For one thread.
+ * The blocks of an add that one peer receives, and how long that peer keeps the add waiting. Unless the blocks are
+ * pushed, each hash function has a stream of its own, because peers of the reference store a whole stream under the
+ * function of its first block. For one thread.
  */
 final class Copy {
+
     private static final int MAX_STREAMS = 8;
 
+    /** How often a wait checks whether the peer has stalled. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+    /** The stall limit of a push while no other peer is ahead. An RPC call has such a timeout of its own. */
+    private static final Duration LAST_PUSH_LIMIT = Duration.ofMinutes(5);
+
     private final PeerId peer;
-    private final Function<PeerId, Destination> opener;
-    private final Map<Kind, Destination> open = new LinkedHashMap<>();
+    private final Destinations destinations;
+    private final Predicate<Copy> isAnotherAhead;
+    private final Map<Kind, Destination> byHash = new HashMap<>();
+    private final List<Destination> open = new ArrayList<>();
+    private @Nullable Destination push;
+
+    /** The results of the streams in {@link #open}, from {@link #end} until the next block. */
+    private @Nullable CompletableFuture<Void> stored;
+
     private boolean refused;
     private @Nullable ClusterException failure;
 
+    /** The bytes that the peer had taken when it last made progress. */
+    private long takenAtProgress;
+
+    /** How long the add has waited for the peer since then. */
+    private long waitedNanos;
+
+    /** The part of that time during which another peer was ahead. */
+    private long delayedOthersNanos;
+
     private record Kind(long code, int length) {}
 
-    /** Nothing is sent before the first block. */
-    Copy(PeerId peer, Function<PeerId, Destination> opener) {
+    /** A wait that returns false after its timeout. */
+    @FunctionalInterface
+    private interface Wait {
+        boolean await(Duration timeout) throws InterruptedException;
+    }
+
+    /**
+     * Sends nothing before the first block.
+     *
+     * @param isAnotherAhead whether the add can continue without the given copy
+     */
+    Copy(PeerId peer, Destinations destinations, Predicate<Copy> isAnotherAhead) {
         this.peer = peer;
-        this.opener = opener;
+        this.destinations = destinations;
+        this.isAnotherAhead = isAnotherAhead;
     }
 
     PeerId peer() {
@@ -53,42 +96,131 @@ final class Copy {
         return failure;
     }
 
-    /** Hands a block over, waiting while the peer is busy; false once the peer takes no more. */
+    /** Whether the peer has taken nearly every block so far or, after {@link #end}, has stored them all. */
+    boolean keepsUp() {
+        if (refused || failure != null) {
+            return false;
+        }
+        if (stored != null) {
+            return stored.isDone() && !stored.isCompletedExceptionally();
+        }
+        return open.stream().mapToLong(Destination::backlogBytes).sum() < Destination.PROGRESS_BYTES;
+    }
+
+    /** Sends all blocks up to the next {@link #end} by this stream. */
+    void use(Destination pushed) {
+        push = pushed;
+        add(pushed);
+    }
+
+    private void add(Destination stream) {
+        stored = null;
+        open.add(stream);
+    }
+
+    /** Hands over a block, waiting while the peer is busy; false once the peer takes no more. */
     boolean put(NodeWithMeta block) throws InterruptedException {
         if (refused || failure != null) {
             return false;
         }
-        Multihash hash = block.cid().multihash();
-        Kind kind = new Kind(hash.code(), hash.digestSize());
-        Destination stream = open.get(kind);
-        if (stream == null) {
-            if (open.size() >= MAX_STREAMS) {
-                throw Roots.bad(
-                        "content has blocks of more than " + MAX_STREAMS + " hash functions, one is " + block.cid());
-            }
-            stream = opener.apply(peer);
-            open.put(kind, stream);
-        }
-        refused = !stream.put(block);
+        Destination stream = push != null ? push : streamFor(block.cid());
+        refused = !(stream.awaitCapacity(Duration.ZERO) || awaitUnlessStalled(stream::awaitCapacity))
+                || !stream.put(block);
         return !refused;
     }
 
-    /** The streams end here; blocks that come later begin new ones. */
-    void end() {
-        open.values().forEach(Destination::end);
+    private Destination streamFor(Cid cid) {
+        Kind kind = new Kind(cid.multihash().code(), cid.multihash().digestSize());
+        Destination stream = byHash.get(kind);
+        if (stream == null) {
+            if (byHash.size() >= MAX_STREAMS) {
+                throw Roots.bad("content has blocks of more than " + MAX_STREAMS + " hash functions, one is " + cid);
+            }
+            stream = destinations.open(peer);
+            byHash.put(kind, stream);
+            add(stream);
+        }
+        return stream;
     }
 
-    /** Waits until the peer has stored everything so far, or has failed. */
+    /** Ends the streams; blocks that come after {@link #await} begin new ones. */
+    void end() {
+        if (failure == null && stored == null) {
+            stored = CompletableFuture.allOf(open.stream().map(Destination::end).toArray(CompletableFuture<?>[]::new));
+        }
+    }
+
+    /** Waits until the peer has stored everything so far, has failed or has stalled. */
     void await() throws InterruptedException {
-        for (Destination stream : open.values()) {
-            ClusterException why = stream.await();
-            failure = failure == null ? why : failure;
+        end();
+        CompletableFuture<Void> result = stored;
+        restartClock(takenAtProgress);
+        if (failure == null && result != null && !open.isEmpty()) {
+            awaitUnlessStalled(timeout -> hasEnded(result, timeout));
         }
         open.clear();
+        byHash.clear();
+        push = null;
+        restartClock(0);
     }
 
-    /** Makes the peer fail what it has so far. */
+    private boolean hasEnded(CompletableFuture<Void> result, Duration timeout) throws InterruptedException {
+        try {
+            result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            fail(ClusterException.of(failed));
+        } catch (TimeoutException late) {
+            return false;
+        }
+        return true;
+    }
+
+    /** Returns false if the peer was dropped. */
+    private boolean awaitUnlessStalled(Wait wait) throws InterruptedException {
+        boolean done = false;
+        while (!done) {
+            long taken = open.stream().mapToLong(Destination::takenBytes).sum();
+            if (taken - takenAtProgress >= Destination.PROGRESS_BYTES) {
+                restartClock(taken);
+            }
+            boolean isDispensable = isAnotherAhead.test(this);
+            Duration limit = open.get(0).stallLimit();
+            if (isDispensable && delayedOthersNanos > limit.toNanos()) {
+                return drop("kept the other peers waiting for " + limit.toSeconds() + " s");
+            }
+            if (push != null && waitedNanos > LAST_PUSH_LIMIT.toNanos()) {
+                return drop("kept the add waiting for " + LAST_PUSH_LIMIT.toSeconds() + " s");
+            }
+            long began = destinations.nanoTime();
+            done = wait.await(CHECK_INTERVAL);
+            long waited = destinations.nanoTime() - began;
+            waitedNanos += waited;
+            delayedOthersNanos += isDispensable ? waited : 0;
+        }
+        return true;
+    }
+
+    private void restartClock(long takenBytes) {
+        takenAtProgress = takenBytes;
+        waitedNanos = 0;
+        delayedOthersNanos = 0;
+    }
+
+    private boolean drop(String reason) {
+        fail(new ClusterException(
+                ErrorCode.TIMEOUT,
+                "the peer " + reason + " without taking another " + (Destination.PROGRESS_BYTES >> 20)
+                        + " MiB or finishing; check its network and disk"));
+        return false;
+    }
+
+    private void fail(ClusterException why) {
+        failure = why;
+        abort();
+    }
+
+    /** Cancels the streams that are not complete. */
     void abort() {
-        open.values().forEach(Destination::abort);
+        open.forEach(Destination::abort);
     }
 }

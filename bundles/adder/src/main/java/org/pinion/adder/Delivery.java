@@ -14,6 +14,7 @@
 package org.pinion.adder;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -34,21 +35,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes blocks to several peers at once; the slowest sets the pace. The first megabytes are kept until every peer has
- * stored them, so that the next best peer takes the place of one that is full or away. One that fails later drops out: the
- * peer that gets the pin in its place fetches the blocks from the others. The delivery fails when no peer has everything.
- * For one thread.
+ * Sends blocks to several peers at once. The slowest sets the pace, but one that stalls the others is dropped. The first
+ * megabytes are kept until every peer has stored them, so that the next best peer can replace one that is full or
+ * unreachable. A peer that fails later is dropped, and its replacement fetches the blocks when it pins. The delivery
+ * fails when no peer has every block. For one thread.
  */
 final class Delivery implements BlockSink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.adder");
     /** As much as one peer's queue holds: the same blocks, so they take no more memory. */
     private static final long MAX_KEPT_BYTES = 4 << 20;
 
-    private static final int BLOCK_OVERHEAD_BYTES = 256;
+    /** Less than this goes over the cluster's connection, because a push begins with two round trips. */
+    private static final long MIN_PUSH_BYTES = 512 << 10;
+
     private static final int MAX_REPLACEMENTS = 16;
 
     private final Function<Cid, Ports.Route> router;
-    private final Function<PeerId, Destination> opener;
+    private final Destinations destinations;
     private final List<PeerId> allocations = new ArrayList<>();
     private final List<Copy> copies = new ArrayList<>();
     private final Map<PeerId, ClusterException> failures = new LinkedHashMap<>();
@@ -64,14 +67,16 @@ final class Delivery implements BlockSink, AutoCloseable {
     private @Nullable Cid last;
     private @Nullable Cid lastButOne;
     private @Nullable NodeWithMeta lastBlock;
+
+    /** Whether the kept blocks are withheld until it is known whether there are enough for a push. */
+    private boolean withholding;
+
     private boolean finished;
 
-    /**
-     * Asks {@code router} when the first block comes, with its CID, and {@code opener} for each of the peers it names.
-     */
-    Delivery(Function<Cid, Ports.Route> router, Function<PeerId, Destination> opener) {
+    /** Asks {@code router} for the peers when the first block comes, with its CID. */
+    Delivery(Function<Cid, Ports.Route> router, Destinations destinations) {
         this.router = router;
-        this.opener = opener;
+        this.destinations = destinations;
     }
 
     /** Peers that the pin is for; empty before the first block. */
@@ -101,10 +106,18 @@ final class Delivery implements BlockSink, AutoCloseable {
             if (kept != null && keptBytes > 0 && keptBytes + block.data().length > MAX_KEPT_BYTES) {
                 settle(kept);
                 kept = null;
+                openPushes();
             }
             if (kept != null) {
                 kept.add(node);
-                keptBytes += block.data().length + BLOCK_OVERHEAD_BYTES;
+                keptBytes += BlockQueue.weight(node);
+                if (withholding) {
+                    if (keptBytes >= MIN_PUSH_BYTES) {
+                        openPushes();
+                        release(kept);
+                    }
+                    return;
+                }
             }
             boolean taken = false;
             for (Copy copy : copies) {
@@ -130,12 +143,44 @@ final class Delivery implements BlockSink, AutoCloseable {
         used.addAll(known.allocations());
         for (PeerId target : known.targets()) {
             used.add(target);
-            copies.add(new Copy(target, opener));
+            copies.add(newCopy(target));
+        }
+        withholding = known.targets().stream().anyMatch(destinations::mayPush);
+    }
+
+    private Copy newCopy(PeerId peer) {
+        return new Copy(
+                peer, destinations, slow -> copies.stream().anyMatch(other -> other != slow && other.keepsUp()));
+    }
+
+    /** The peers that accept no push get their streams with the next block. */
+    private void openPushes() throws InterruptedException {
+        List<Copy> left = copies.stream().filter(copy -> copy.failure() == null).toList();
+        Map<PeerId, Destination> pushes = new HashMap<>(
+                destinations.openPushes(left.stream().map(Copy::peer).toList()));
+        for (Copy copy : left) {
+            Destination push = pushes.remove(copy.peer());
+            if (push != null) {
+                copy.use(push);
+            }
+        }
+    }
+
+    /** Sends the blocks that were withheld. */
+    private void release(List<NodeWithMeta> blocks) throws InterruptedException {
+        withholding = false;
+        for (NodeWithMeta block : blocks) {
+            for (Copy copy : copies) {
+                copy.put(block);
+            }
         }
     }
 
     /** Waits until every peer has stored what came so far. For one that has not, others are tried, best first. */
     private void settle(List<NodeWithMeta> blocks) throws InterruptedException {
+        if (withholding) {
+            release(blocks);
+        }
         copies.forEach(Copy::end);
         for (int i = 0; i < copies.size(); i++) {
             Copy copy = copies.get(i);
@@ -158,7 +203,7 @@ final class Delivery implements BlockSink, AutoCloseable {
             if (next == null) {
                 return failed;
             }
-            current = new Copy(next, opener);
+            current = newCopy(next);
             for (NodeWithMeta block : blocks) {
                 if (!current.put(block)) {
                     break;
@@ -203,7 +248,7 @@ final class Delivery implements BlockSink, AutoCloseable {
     private @Nullable PeerId nextResponsive() {
         NodeWithMeta probe = Objects.requireNonNull(lastBlock);
         for (PeerId next = nextBest(); next != null; next = nextBest()) {
-            Copy copy = new Copy(next, opener);
+            Copy copy = newCopy(next);
             try {
                 copy.put(probe);
                 copy.end();

@@ -15,127 +15,32 @@ package org.pinion.adder;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.dag.Block;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
-import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.ipfsconnector.BlocksMadeHere;
-import org.pinion.spi.ipfsconnector.IpfsBlocks;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.NodeWithMeta;
-import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcMethods;
 
-/** One peer that gets blocks: this one by its IPFS node, another by a stream. Used by the adding thread. */
-final class Destination {
-    private static final long QUEUE_BYTES = 4 << 20;
-    /** How long a peer may be silent: to take blocks when it is slow, and to make them durable at the end. */
-    private static final Duration IDLE = Duration.ofMinutes(5);
+/** One stream of blocks to one peer. For the adding thread. */
+interface Destination {
 
-    private final PeerId peer;
-    private final BlockQueue queue = new BlockQueue(QUEUE_BYTES);
-    /** Done when the blocks are stored, or gives the answer that tells; its failure is the destination's. */
-    private final CompletableFuture<Cursor<?>> answer;
+    /** A destination with less than this in transit keeps up; a slow one must take this much to show progress. */
+    long PROGRESS_BYTES = 1 << 20;
 
-    private @Nullable ClusterException failure;
+    /** Waits until the destination can take a block, or has failed; false after the timeout. */
+    boolean awaitCapacity(Duration timeout) throws InterruptedException;
 
-    private Destination(PeerId peer) {
-        this.peer = peer;
-        this.answer = new CompletableFuture<>();
-    }
+    /** Hands over a block without waiting; false if the destination has failed. */
+    boolean put(NodeWithMeta block);
 
-    /** This peer's own IPFS node. */
-    static Destination here(PeerId self, Part<IpfsBlocks> blocks) {
-        Destination here = new Destination(self);
-        blocks.call(node -> node.putBlocks(new Made(here.queue))).whenComplete((none, failure) -> {
-            here.queue.close();
-            if (failure == null) {
-                here.answer.complete(Cursor.empty());
-            } else {
-                here.answer.completeExceptionally(failure);
-            }
-        });
-        return here;
-    }
+    /** The bytes that the peer has taken, including an overhead for each block. */
+    long takenBytes();
 
-    /** Another peer; the connection is made on {@code executor} while blocks gather. */
-    static Destination remote(PeerId peer, Part<RpcClient> rpc, Executor executor) {
-        Destination remote = new Destination(peer);
-        try {
-            executor.execute(() -> remote.open(rpc));
-        } catch (RejectedExecutionException full) {
-            remote.fail(new ClusterException(ErrorCode.UNAVAILABLE, "too many adds at once", full));
-        }
-        return remote;
-    }
+    /** The bytes that were handed over and not yet taken. */
+    long backlogBytes();
 
-    private void open(Part<RpcClient> rpc) {
-        try {
-            Cursor<NodeWithMeta> blocks = queue;
-            answer.complete(rpc.get().stream(peer, RpcMethods.IPFS_BLOCK_STREAM, blocks, IDLE));
-        } catch (RuntimeException failed) {
-            queue.close();
-            answer.completeExceptionally(failed);
-        }
-    }
+    /** How long it may keep the add waiting for {@link #PROGRESS_BYTES}, or for its result, while another peer is ahead. */
+    Duration stallLimit();
 
-    private void fail(ClusterException why) {
-        queue.close();
-        answer.completeExceptionally(why);
-    }
+    /** Ends the stream; call it once. The result completes when all blocks are durable. */
+    CompletableFuture<Void> end();
 
-    PeerId peer() {
-        return peer;
-    }
-
-    /** Hands a block over, waiting while the peer is busy; false once the peer has failed. */
-    boolean put(NodeWithMeta block) throws InterruptedException {
-        return failure == null && queue.put(block);
-    }
-
-    /** No more blocks will come. */
-    void end() {
-        queue.end();
-    }
-
-    /** Waits until the peer has stored everything; returns why it has not, or null. */
-    @Nullable
-    ClusterException await() throws InterruptedException {
-        if (failure != null) {
-            return failure;
-        }
-        try (Cursor<?> results = answer.get()) {
-            while (results.next() != null) {
-                continue; // only its end says something
-            }
-        } catch (ExecutionException | RuntimeException failed) {
-            failure = ClusterException.of(failed);
-        }
-        return failure;
-    }
-
-    /** Makes the peer fail what it has so far. */
-    void abort() {
-        queue.abort();
-        answer.thenAccept(Cursor::close);
-    }
-
-    /** Builders hash what they make, and the reader of archives checks every block. */
-    private record Made(Cursor<NodeWithMeta> nodes) implements BlocksMadeHere {
-        @Override
-        public @Nullable Block next() {
-            NodeWithMeta node = nodes.next();
-            return node == null ? null : new Block(node.cid(), node.data());
-        }
-
-        @Override
-        public void close() {
-            nodes.close();
-        }
-    }
+    /** Cancels the stream. */
+    void abort();
 }

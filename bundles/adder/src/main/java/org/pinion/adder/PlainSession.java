@@ -33,7 +33,7 @@ final class PlainSession implements Session {
         this.ports = ports;
         this.options = options;
         this.pins = pins;
-        delivery = new Delivery(ports.router(), ports.opener());
+        delivery = new Delivery(ports.router(), ports.destinations());
     }
 
     @Override

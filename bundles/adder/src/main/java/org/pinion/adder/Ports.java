@@ -26,14 +26,14 @@ import org.pinion.spi.PinType;
  *
  * @param self this peer
  * @param router says where blocks go, when the first one of that CID comes
- * @param opener starts to send to a peer
+ * @param destinations opens streams of blocks to peers
  * @param pinner pins
  * @param known the type of the pin that a CID has, {@link PinType#BAD} when there is none
  */
 record Ports(
         PeerId self,
         Function<Cid, Route> router,
-        Function<PeerId, Destination> opener,
+        Destinations destinations,
         Pinner pinner,
         Function<Cid, PinType> known) {
     /**

@@ -98,7 +98,7 @@ final class ShardedSession implements Session {
             throw Roots.bad("content has more than " + LinkDag.MAX_LINKS + " shards of "
                     + Long.toUnsignedString(options.shardSize()) + " bytes; choose a larger shard-size");
         }
-        Shard shard = new Shard(new Delivery(ports.router(), ports.opener()));
+        Shard shard = new Shard(new Delivery(ports.router(), ports.destinations()));
         current = shard;
         return shard;
     }
@@ -144,7 +144,7 @@ final class ShardedSession implements Session {
             throw Roots.bad("nothing to add: " + root + " has no blocks");
         }
         LinkDag dag = LinkDag.of(shards);
-        try (Delivery delivery = new Delivery(this::here, ports.opener())) {
+        try (Delivery delivery = new Delivery(this::here, ports.destinations())) {
             dag.forEach(delivery);
             delivery.finish();
         }

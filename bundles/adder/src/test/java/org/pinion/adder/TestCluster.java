@@ -14,6 +14,7 @@
 package org.pinion.adder;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
@@ -35,8 +39,12 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.replication.PushTicket;
 import org.pinion.spi.rpc.NodeWithMeta;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcException;
@@ -51,7 +59,18 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
     final List<Pin> pins = new ArrayList<>();
     final ExecutorsComponent executors = new ExecutorsComponent();
     final TestServices services = new TestServices();
-    final ClusterAdder adder = new ClusterAdder(services.context(), this, executors);
+    final AtomicInteger ticketRequests = new AtomicInteger();
+
+    /** The adder's clock is ahead by this much. */
+    final AtomicLong clockSkipNanos = new AtomicLong();
+
+    /** What the adder's clock skips for each wait that lasts until its timeout. */
+    volatile long clockStepNanos;
+
+    /** What other peers respond to a request for a ticket; null if they do not know the method. */
+    PushTicket ticket;
+
+    final ClusterAdder adder = new ClusterAdder(services.context(), this, new SkippingClock());
     List<PeerId> allocations = List.of(self, other);
     /** All peers, best first. */
     List<PeerId> ranking = List.of(self, other);
@@ -62,6 +81,33 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
         services.put(Pinset.class, this);
         services.put(RpcClient.class, this);
         services.put(IpfsBlocks.class, store(self));
+    }
+
+    private final class SkippingClock implements Executors {
+        private long lastNanos = System.nanoTime();
+
+        @Override
+        public Lane lane(String name, int maxQueued) {
+            return executors.lane(name, maxQueued);
+        }
+
+        @Override
+        public Workers workers(String name, int maxThreads, int maxQueued) {
+            return executors.workers(name, maxThreads, maxQueued);
+        }
+
+        @Override
+        public InstantSource clock() {
+            return executors.clock();
+        }
+
+        @Override
+        public synchronized long nanoTime() {
+            long now = System.nanoTime();
+            boolean waited = now - lastNanos >= TimeUnit.MILLISECONDS.toNanos(250);
+            lastNanos = now;
+            return now + clockSkipNanos.addAndGet(waited ? clockStepNanos : 0);
+        }
     }
 
     Store store(PeerId peer) {
@@ -76,11 +122,14 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
         /** Whether the stream ended as it should. */
         boolean complete;
 
+        Runnable beforeBlock = () -> {};
+
         @Override
         public CompletableFuture<Void> putBlocks(Cursor<Block> source) {
             return CompletableFuture.runAsync(() -> {
                 try (source) {
                     for (Block block = source.next(); block != null; block = source.next()) {
+                        beforeBlock.run();
                         if (blocks.size() >= room) {
                             throw new ClusterException(ErrorCode.STORAGE, "the disk is full");
                         }
@@ -165,7 +214,10 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
 
     @Override
     public <A, R> CompletableFuture<R> call(PeerId peer, RpcMethod<A, R> method, A argument, Duration timeout) {
-        throw new UnsupportedOperationException();
+        ticketRequests.incrementAndGet();
+        return ticket == null
+                ? CompletableFuture.failedFuture(new RpcException(RpcException.Kind.SERVER, "rpc: can't find method"))
+                : CompletableFuture.completedFuture(method.result().cast(ticket));
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.pinion.spi.PinInfo;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.StatusFilter;
+import org.pinion.spi.replication.PushTicket;
 import org.pinion.spi.rpc.NodeWithMeta;
 import org.pinion.spi.rpc.PeerIds;
 import org.pinion.spi.rpc.SharedSettings;
@@ -55,6 +56,7 @@ final class Codecs {
         add(SharedSettings.class, new SettingsCodec());
         add(RepoStat.class, new RepoStatCodec());
         add(NodeWithMeta.class, new NodeCodec());
+        add(PushTicket.class, new PushTicketCodec());
         add(RepoGc.class, new RepoGcCodec());
         add(Pin.class, new PinCodec());
         add(PinInfo.class, new PinInfoCodec());

@@ -45,6 +45,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.RetainedCopies;
+import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.rpc.NodeWithMeta;
 import org.pinion.spi.rpc.PeerIds;
 import org.pinion.spi.rpc.RpcMethod;
@@ -158,6 +159,14 @@ final class ServerMethods {
         Part<IpfsRepo> repo = parts.of(IpfsRepo.class);
         Part<IpfsSwarm> swarm = parts.of(IpfsSwarm.class);
         Part<IpfsBlocks> blocks = parts.of(IpfsBlocks.class);
+        Part<BlockPush> push = parts.of(BlockPush.class);
+        unary(RpcMethods.IPFS_PUSH_TICKET, sender -> {
+            BlockPush node = push.now();
+            if (node == null) {
+                throw new ClusterException(ErrorCode.NOT_SUPPORTED, "this peer runs no embedded IPFS node");
+            }
+            return CompletableFuture.completedFuture(node.issueTicket(sender));
+        });
         unary(RpcMethods.IPFS_REPO_STAT, none -> repo.call(IpfsRepo::stat));
         unary(
                 RpcMethods.IPFS_SWARM_PEERS,

@@ -38,7 +38,8 @@ class PolicyTest {
     private static final String OUR_STREAM = "PinTracker.StatusRows PinTracker.Retained";
 
     private static final String OURS_OPEN = "PinTracker.VerifiedStatus";
-    private static final String OURS = "Cluster.SharedSettings " + OURS_OPEN + " " + OUR_STREAM;
+    private static final String OURS =
+            "Cluster.SharedSettings IPFSConnector.PushTicket " + OURS_OPEN + " " + OUR_STREAM;
 
     private static final String OPEN = "Cluster.ID Cluster.IDStream Cluster.PeerAdd Cluster.Version";
     private static final String TRUSTED =

@@ -21,6 +21,7 @@ import org.pinion.spi.PinInfo;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.StatusFilter;
+import org.pinion.spi.replication.PushTicket;
 import org.pinion.spi.rpc.RpcMethod.Access;
 
 /**
@@ -86,6 +87,13 @@ public final class RpcMethods {
     /** Sends blocks to one peer's IPFS node. */
     public static final RpcMethod<NodeWithMeta, Void> IPFS_BLOCK_STREAM =
             new RpcMethod<>("IPFSConnector", "BlockStream", NodeWithMeta.class, Void.class, Access.TRUSTED, true);
+    /**
+     * Requests a ticket with which the given IPFS node may push blocks to the peer's embedded node. The reference has no
+     * such method.
+     */
+    public static final RpcMethod<PeerId, PushTicket> IPFS_PUSH_TICKET =
+            new RpcMethod<>("IPFSConnector", "PushTicket", PeerId.class, PushTicket.class, Access.TRUSTED, false);
+
     /** Size of one peer's IPFS repository. */
     public static final RpcMethod<Void, RepoStat> IPFS_REPO_STAT =
             new RpcMethod<>("IPFSConnector", "RepoStat", Void.class, RepoStat.class, Access.TRUSTED, false);

@@ -15,6 +15,7 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,6 +92,7 @@ final class DurabilityScenario implements AutoCloseable {
                 Map.entry("change replication", this::changeReplication),
                 Map.entry("pause holders", this::pauseHolders),
                 Map.entry("kill a peer", this::kill),
+                Map.entry("kill the holders of a push", this::killHoldersOfPush),
                 Map.entry("replace a peer", this::replacePeer),
                 Map.entry("corrupt a copy", this::corrupt)));
         Collections.shuffle(steps, random);
@@ -200,6 +202,35 @@ final class DurabilityScenario implements AutoCloseable {
         victim.start();
         contents.add(content);
         copies.put(content, 1);
+    }
+
+    /**
+     * Kills both holders of a chain right after a large add was acknowledged. The add pins nothing, so that neither can
+     * fetch its copy again or lose its allocation while it is down.
+     */
+    private void killHoldersOfPush() throws Exception {
+        List<TestPeer> peers = new ArrayList<>(cluster.peers());
+        Collections.shuffle(peers, random);
+        byte[] bytes = new byte[12_000_000];
+        random.nextBytes(bytes);
+        String query = "no-pin=true&replication-min=2&replication-max=2&user-allocations="
+                + peers.get(1).id() + "," + peers.get(2).id();
+        AddRequest.Answer answer = AddRequest.send(peers.get(0).apiPort(), query, AddRequest.file("file", bytes));
+        assertThat(answer.error()).isEmpty();
+        JsonNode line = answer.lines().get(0);
+        List<String> named = new ArrayList<>();
+        line.path("allocations").forEach(id -> named.add(id.asText()));
+        List<TestPeer> holders = allocatedPeers(named);
+        assertThat(holders).hasSize(2);
+        holders.forEach(TestPeer::kill);
+        holders.forEach(TestPeer::startWithoutWaiting);
+        holders.forEach(TestPeer::awaitReady);
+        cluster.collectGarbage();
+        for (TestPeer holder : holders) {
+            assertThat(cluster.hasCopy(holder, new Content(line.path("cid").asText(), bytes)))
+                    .as(cluster::logs)
+                    .isTrue();
+        }
     }
 
     /** Removes the only holder of some content, throws its disk away, and starts a new peer. */

@@ -41,6 +41,7 @@ import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.Peering;
 import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
+import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipfsconnector.embedded.repo.RepairScheduler;
@@ -72,6 +73,7 @@ import org.pinion.spi.health.ReachSource;
 import org.pinion.spi.informer.InformerTicks;
 import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.ipfsconnector.BlockCounts;
+import org.pinion.spi.ipfsconnector.BlocksMadeHere;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -88,6 +90,9 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.replication.BlockPush;
+import org.pinion.spi.replication.PushStream;
+import org.pinion.spi.replication.PushTicket;
 
 /**
  * An in-process IPFS node. It has its own libp2p host on the public network, stores blocks and pins in the peer's
@@ -97,6 +102,7 @@ import org.pinion.spi.pintracker.PinTracker;
         service = {
             IpfsConnector.class,
             IpfsBlocks.class,
+            BlockPush.class,
             IpfsRepo.class,
             IpfsSwarm.class,
             ProblemSource.class,
@@ -113,6 +119,7 @@ public final class EmbeddedIpfs
         implements IpfsConnector,
                 PinProgress,
                 IpfsBlocks,
+                BlockPush,
                 IpfsRepo,
                 IpfsSwarm,
                 NodeBandwidth,
@@ -145,6 +152,7 @@ public final class EmbeddedIpfs
     private final Workers putters;
     private final Workers readers;
     private final Peering peering;
+    private final PushService push;
     private final NodeRoutingService routes;
     private final Parts parts;
     private final CurrentRepo repos;
@@ -193,6 +201,7 @@ public final class EmbeddedIpfs
         peering = new Peering(network, executors.lane("ipfsconnector.embedded.peering", 1024));
         routes = new NodeRoutingService(network.routing(), settings.announcements(), this::repoOrNull, executors);
         repairs = new RepairScheduler(this::repoOrNull, parts.of(PinTracker.class), executors);
+        push = new PushService(network, verified -> store(verified, true), executors);
         isOpen = true;
         network.connect(settings.neighbours());
         peering.keep(settings.peers());
@@ -206,6 +215,7 @@ public final class EmbeddedIpfs
         pinners.close();
         putters.close();
         readers.close();
+        push.close();
         peering.close();
         routes.close();
         network.close();
@@ -302,11 +312,15 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Void> putBlocks(Cursor<Block> blocks) {
+        return store(blocks, blocks instanceof BlocksMadeHere);
+    }
+
+    private CompletableFuture<Void> store(Cursor<Block> blocks, boolean isVerified) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         putters.call(IpfsNetwork.BUSY, result, () -> {
             try (Cursor<Block> counted = counts.count(blocks)) {
                 ticks.tick();
-                BlockWriter.write(counted, repos.get().blocks(), result::isDone);
+                BlockWriter.write(counted, isVerified, repos.get().blocks(), result::isDone);
             }
             return null;
         });
@@ -315,6 +329,21 @@ public final class EmbeddedIpfs
         }
         result.whenComplete((none, failure) -> counts.ended(failure));
         return result;
+    }
+
+    @Override
+    public PeerId nodeId() {
+        return push.nodeId();
+    }
+
+    @Override
+    public PushTicket issueTicket(PeerId sender) {
+        return push.issueTicket(sender);
+    }
+
+    @Override
+    public Map<PushTicket, PushStream> open(List<PushTicket> chain) {
+        return push.open(chain);
     }
 
     @Override

@@ -37,7 +37,11 @@ public final class BlockWriter {
      *     stay stored
      */
     public static void write(Cursor<Block> from, Blockstore store, BooleanSupplier stop) {
-        boolean isOurs = from instanceof BlocksMadeHere;
+        write(from, from instanceof BlocksMadeHere, store, stop);
+    }
+
+    /** The same; {@code isVerified} says that the cursor returns only blocks that match their CIDs. */
+    public static void write(Cursor<Block> from, boolean isVerified, Blockstore store, BooleanSupplier stop) {
         HeldBlocks held = store.holds().open();
         long begun = store.pendingPins().streamStarted();
         boolean complete = false;
@@ -47,8 +51,8 @@ public final class BlockWriter {
             int bytes = 0;
             long total = 0;
             for (Block block = from.next(); block != null && !stop.getAsBoolean(); block = from.next()) {
-                if (!isOurs) {
-                    check(block);
+                if (!isVerified) {
+                    verify(block);
                 }
                 blocks++;
                 group.add(block);
@@ -87,7 +91,8 @@ public final class BlockWriter {
         }
     }
 
-    private static void check(Block block) {
+    /** Throws {@code BAD_REQUEST} unless the data of a block matches its CID. */
+    public static void verify(Block block) {
         if (!block.cid().multihash().matches(block.data())) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,

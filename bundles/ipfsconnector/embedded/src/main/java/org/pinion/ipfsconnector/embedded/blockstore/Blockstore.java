@@ -48,7 +48,7 @@ public final class Blockstore {
     /**
      * The largest block that is stored. Bitswap does not exchange blocks above 2 MiB, but a CAR file may contain them.
      */
-    static final int MAX_BLOCK_BYTES = 8 << 20;
+    public static final int MAX_BLOCK_BYTES = 8 << 20;
     /** Beyond this size, one fsync at the end is cheaper than the write-ahead log; see {@link #putUnlogged}. */
     public static final long BULK_BYTES = 4L << 20;
 

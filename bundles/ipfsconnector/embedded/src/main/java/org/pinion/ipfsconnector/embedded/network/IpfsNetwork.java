@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.libp2p.api.SecureChannel;
+import org.pinion.libp2p.api.Stream;
+import org.pinion.libp2p.api.StreamHandler;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.IpfsId;
@@ -243,6 +246,26 @@ public final class IpfsNetwork implements AutoCloseable {
                 .map(address -> address.withPeerId(host.id()))
                 .toList();
         return new IpfsId(host.id(), addresses, "");
+    }
+
+    public PeerId peerId() {
+        return host.id();
+    }
+
+    /** Serves a protocol until the host closes. */
+    public void handle(String protocol, StreamHandler handler) {
+        host.handle(protocol, handler);
+    }
+
+    /** Opens a stream to the node of a cluster member, even at a private address. */
+    public CompletionStage<Stream> newStream(PeerId member, List<Multiaddr> addresses, String protocol) {
+        dialGate.allow(member, addresses);
+        return host.connect(member, addresses).thenCompose(connection -> host.newStream(member, List.of(protocol)));
+    }
+
+    /** Exempts the connections of a peer from trimming until the result is closed. */
+    public Registration retain(PeerId peer) {
+        return host.retain(peer);
     }
 
     public List<PeerId> peers() {

@@ -1,0 +1,141 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.adder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.replication.BlockPush;
+import org.pinion.spi.replication.PushStream;
+import org.pinion.spi.replication.PushTicket;
+
+/** Which connection the blocks take, and what happens to holders that stall. */
+@Timeout(120)
+class DeliveryTest {
+
+    private static final int LARGE_BYTES = 12 << 20;
+
+    private final TestCluster cluster = new TestCluster();
+    private final List<AddOutput.Added> lines = new ArrayList<>();
+    private final CompletableFuture<Void> resume = new CompletableFuture<>();
+
+    /** An embedded node that reaches no other node. */
+    private static final class IsolatedNode implements BlockPush {
+        private final PeerId id = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+
+        @Override
+        public PeerId nodeId() {
+            return id;
+        }
+
+        @Override
+        public PushTicket issueTicket(PeerId sender) {
+            return new PushTicket(id, List.of(), "secret");
+        }
+
+        @Override
+        public Map<PushTicket, PushStream> open(List<PushTicket> chain) {
+            return Map.of();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        resume.complete(null);
+        cluster.close();
+    }
+
+    /** Returns the peers that the last line names. */
+    private List<PeerId> add(int bytes) throws IOException {
+        cluster.adder.add(
+                new Source().file("f", Source.content("seed" + bytes, bytes)), new Params().get(), lines::add);
+        return lines.get(lines.size() - 1).allocations();
+    }
+
+    private void pause(PeerId peer, int afterBlocks) {
+        TestCluster.Store store = cluster.store(peer);
+        store.beforeBlock = () -> {
+            if (store.blocks.size() == afterBlocks) {
+                resume.join();
+            }
+        };
+    }
+
+    @Test
+    void smallAddRequestsNoTicket() throws Exception {
+        cluster.services.put(BlockPush.class, new IsolatedNode());
+        cluster.store(cluster.other);
+
+        assertThat(add(400_000)).containsExactly(cluster.self, cluster.other);
+
+        assertThat(cluster.ticketRequests).hasValue(0);
+        assertThat(cluster.store(cluster.other).blocks).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void peerWithoutPushIsServedByRpcAndNotAskedAgainForAWhile(boolean issuesTickets) throws Exception {
+        cluster.services.put(BlockPush.class, new IsolatedNode());
+        cluster.ticket = issuesTickets ? new IsolatedNode().issueTicket(cluster.self) : null;
+        cluster.store(cluster.other);
+
+        assertThat(add(6 << 20)).containsExactly(cluster.self, cluster.other);
+        add(1 << 20);
+        assertThat(cluster.ticketRequests).hasValue(1);
+
+        cluster.clockSkipNanos.set(TimeUnit.SECONDS.toNanos(61));
+        add(2 << 20);
+        assertThat(cluster.ticketRequests).hasValue(2);
+        assertThat(cluster.store(cluster.other).blocks.keySet())
+                .isEqualTo(cluster.store(cluster.self).blocks.keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20, 45})
+    void stalledHolderIsDroppedAndNotNamedInTheLastLine(int afterBlocks) throws Exception {
+        pause(cluster.other, afterBlocks);
+        cluster.clockStepNanos = TimeUnit.SECONDS.toNanos(20);
+
+        assertThat(add(LARGE_BYTES)).containsExactly(cluster.self);
+
+        assertThat(cluster.store(cluster.self).complete).isTrue();
+        assertThat(cluster.pins.get(0).allocations()).containsExactly(cluster.self, cluster.other);
+    }
+
+    @Test
+    void stalledHolderIsAwaitedWhenNoOtherHasEverything() throws Exception {
+        cluster.store(cluster.self).room = 18;
+        pause(cluster.other, 20);
+        cluster.clockStepNanos = TimeUnit.SECONDS.toNanos(20);
+        resume.completeOnTimeout(null, 3, TimeUnit.SECONDS);
+
+        assertThat(add(LARGE_BYTES)).containsExactly(cluster.other);
+
+        assertThat(cluster.store(cluster.other).blocks).hasSize(49);
+    }
+}
