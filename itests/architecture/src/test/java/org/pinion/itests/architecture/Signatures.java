@@ -70,7 +70,8 @@ record Signatures(Map<String, Tree> packages) {
         for (Bundles.Row library : bundles) {
             if (row.layer() > 2 && row.ours().contains(library.rootPackage())) {
                 try (Stream<Path> files = Files.walk(library.classes())) {
-                    for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+                    for (Path file : files.filter(path -> path.toString().endsWith(".class"))
+                            .toList()) {
                         jar.putResource(library.classes().relativize(file).toString(), new FileResource(file));
                     }
                 }

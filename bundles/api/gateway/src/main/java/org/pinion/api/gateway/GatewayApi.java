@@ -200,7 +200,8 @@ public final class GatewayApi implements HttpApi {
             } else {
                 // A response without a body reads no content, so only its lookups show that the blocks are available.
                 boolean probe = cached || exchange.request().method().equals("HEAD");
-                new GatewayRequest(exchange, blocks, local, probe ? LookupCache.NONE : cache, deadline.epochSeconds()).answer();
+                new GatewayRequest(exchange, blocks, local, probe ? LookupCache.NONE : cache, deadline.epochSeconds())
+                        .answer();
             }
         } catch (GatewayException e) {
             refuse(exchange, e.status(), e);

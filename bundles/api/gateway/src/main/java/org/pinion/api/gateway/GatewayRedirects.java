@@ -42,7 +42,8 @@ final class GatewayRedirects {
         } else if (path.startsWith("/ipfs/ipfs/") || path.startsWith("/ipfs/ipns/")) {
             // Some clients append a whole content path to the gateway's /ipfs/.
             redirect(exchange, 301, path.substring("/ipfs".length()) + rawQuery(request));
-        } else if ((path.equals("/ipfs/") || path.equals("/ipns/")) && !request.parameter("uri").isEmpty()) {
+        } else if ((path.equals("/ipfs/") || path.equals("/ipns/"))
+                && !request.parameter("uri").isEmpty()) {
             redirect(exchange, 301, contentPath(request.parameter("uri")));
         } else {
             return false;

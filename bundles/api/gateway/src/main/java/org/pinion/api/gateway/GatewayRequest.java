@@ -64,7 +64,8 @@ final class GatewayRequest {
      * @param local gives the blocks that are stored here and never fetches one
      * @param now seconds since 1970, for archives of files without a modification time
      */
-    GatewayRequest(Exchange exchange, BlockSource blocks, BlockSource local, LookupCache cache, long now) throws IOException {
+    GatewayRequest(Exchange exchange, BlockSource blocks, BlockSource local, LookupCache cache, long now)
+            throws IOException {
         this.cache = cache;
         this.now = now;
         this.exchange = exchange;

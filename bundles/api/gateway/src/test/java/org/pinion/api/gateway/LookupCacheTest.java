@@ -53,8 +53,10 @@ class LookupCacheTest {
     void aNameDecidesTheTypeAlsoAfterTheFileWasSniffed() throws IOException, InterruptedException {
         Cid file = node.putFile("<html>named</html>");
         String root = "/ipfs/" + node.putDirectory(link("plain", file), link("source.txt", file));
-        assertThat(header(node.get(root + "/plain"), "content-type").orElseThrow()).startsWith("text/html");
-        assertThat(header(node.get(root + "/source.txt"), "content-type").orElseThrow()).startsWith("text/plain");
+        assertThat(header(node.get(root + "/plain"), "content-type").orElseThrow())
+                .startsWith("text/html");
+        assertThat(header(node.get(root + "/source.txt"), "content-type").orElseThrow())
+                .startsWith("text/plain");
     }
 
     @Test
