@@ -97,6 +97,10 @@ record BulkItem(Cid cid, PinOptions options) {
                     throw new IllegalArgumentException("\"" + type + "\" cannot be pinned, only \"pin\"");
                 }
             }
+            case "expire_at" -> {
+                // An empty text is no value, so it must not cancel expire_in.
+                return PinJsonReader.string(in).isEmpty();
+            }
             case "expire_in" -> {
                 String text = PinJsonReader.string(in);
                 Duration wait = Times.duration(text);

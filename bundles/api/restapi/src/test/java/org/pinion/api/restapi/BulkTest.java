@@ -78,6 +78,13 @@ class BulkTest {
     }
 
     @Test
+    void anEmptyExpireAtLeavesExpireInAlone() throws IOException {
+        List<String> lines = post("/bulk/pin", "{\"cid\":\"" + CID + "\",\"expire_in\":\"1h\",\"expire_at\":\"\"}");
+
+        assertThat(lines.get(0)).contains("\"expire_at\":\"2");
+    }
+
+    @Test
     void takesTheLinesOfThePinSet() throws IOException {
         post("/bulk/pin", "\"" + CID + "\"\n\"" + MemoryCluster.cid("x") + "\"");
         String pins = api.raw("GET /allocations HTTP/1.0\r\n\r\n");
