@@ -38,6 +38,9 @@ public record ContributedCommand(
         EndpointCommand form, String summary, String method, String path, List<Parameter> parameters) {
     private static final int MAX_COMMANDS = 1000;
 
+    /** Checking a declaration and wrapping its help take quadratic time, which no timeout of the request covers. */
+    private static final int MAX_DECLARATION_BYTES = 64 << 10;
+
     /**
      * Checks the declaration, which may come from another machine.
      *
@@ -65,11 +68,11 @@ public record ContributedCommand(
      * left out, and so are those that {@link #isShadowed}.
      *
      * @return at most 1,000; empty for a peer without that route, such as one of IPFS Cluster
-     * @throws ApiException if the request fails, or its response is not JSON
+     * @throws ApiException if the request fails, its response is not JSON, or a declaration exceeds 64 KiB
      */
     public static List<ContributedCommand> fetch(ClusterClient client) {
         List<ContributedCommand> all = new ArrayList<>();
-        try (JsonRows rows = new JsonRows(client.request("GET", "/commands"), true, () -> {})) {
+        try (JsonRows rows = new JsonRows(client.request("GET", "/commands"), true, MAX_DECLARATION_BYTES, () -> {})) {
             for (int read = 0; read < MAX_COMMANDS && rows.next(); read++) {
                 parse(rows.row()).filter(command -> !command.isShadowed()).ifPresent(all::add);
             }

@@ -29,6 +29,8 @@ final class EndpointAction implements Command.Action<ClientRun> {
     /** Options of the programs themselves, which a parameter cannot replace. */
     private static final Set<String> RESERVED = Set.of("help", "h", "encoding", "enc");
 
+    private static final int MAX_ROW_BYTES = 16 << 20;
+
     private final ContributedCommand declared;
     private final List<CommandParameter> arguments = new ArrayList<>();
     private final List<CommandParameter> options = new ArrayList<>();
@@ -68,6 +70,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
         try (JsonRows rows = new JsonRows(
                 call.client().request(declared.method(), target),
                 !call.encoding().isJson(),
+                MAX_ROW_BYTES,
                 call.output()::flush)) {
             new RowPrinter(declared.form(), call).print(rows);
         } catch (IOException e) {

@@ -41,7 +41,6 @@ import org.pinion.client.ApiException;
  */
 final class JsonRows implements Closeable {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final int MAX_ROW_BYTES = 16 << 20;
     private static final Literal NULL = new Literal("null");
 
     /** A number, a boolean or null, as it was sent. */
@@ -57,15 +56,16 @@ final class JsonRows implements Closeable {
      * Takes over a response body.
      *
      * @param splitArrays whether each item of a top-level array is a row of its own
+     * @param maxRowBytes reading fails for a row that is longer by more than the parser's buffer
      * @param beforeRead runs before each read that may block
      */
-    JsonRows(InputStream response, boolean splitArrays, Runnable beforeRead) {
+    JsonRows(InputStream response, boolean splitArrays, int maxRowBytes, Runnable beforeRead) {
         this.splitArrays = splitArrays;
         this.body = new FilterInputStream(response) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
-                if (rowBytes > MAX_ROW_BYTES) {
-                    throw new IOException("a single JSON value has more than " + MAX_ROW_BYTES + " bytes");
+                if (rowBytes > maxRowBytes) {
+                    throw new IOException("a single JSON value has more than " + maxRowBytes + " bytes");
                 }
                 beforeRead.run();
                 int size = super.read(target, offset, length);

@@ -219,6 +219,15 @@ class ContributedCommandsTest {
     }
 
     @Test
+    void anOversizedDeclarationIsRefused() {
+        bench.answer("GET /commands", COMMANDS.replace("Greets somebody", "a ".repeat(50_000)));
+
+        assertThat(bench.run("help", "greet")).isEqualTo(3);
+
+        assertThat(bench.err).contains("could not be listed", "more than 65536 bytes");
+    }
+
+    @Test
     void textFromThePeerCannotControlTheTerminal() {
         bench.terminal = new Terminal(true, true, false, 80, 24);
         bench.answer("GET /commands", """
