@@ -43,7 +43,7 @@ final class BytePipe extends InputStream {
     private boolean ended;
     private boolean closed;
 
-    /** @param callbacks resumes a waiting writer, so that its continuation never runs on the reader's thread */
+    /** @param callbacks resumes a waiting writer, so that it does not go on writing on the reader's thread */
     BytePipe(Executor callbacks) {
         this.callbacks = callbacks;
     }
@@ -144,11 +144,15 @@ final class BytePipe extends InputStream {
             failed = closed;
         }
         for (CompletableFuture<Void> writer : resumed) {
-            Runnable resume = failed ? () -> writer.completeExceptionally(gone()) : () -> writer.complete(null);
+            if (failed) {
+                // Not on a worker, because all workers may be waiting for such a write.
+                writer.completeExceptionally(gone());
+                continue;
+            }
             try {
-                callbacks.execute(resume);
+                callbacks.execute(() -> writer.complete(null));
             } catch (RejectedExecutionException stopping) {
-                resume.run();
+                writer.complete(null);
             }
         }
     }
