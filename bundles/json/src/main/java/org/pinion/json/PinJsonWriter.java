@@ -166,7 +166,7 @@ public final class PinJsonWriter {
         values.cid(key(out, CID), info.cid());
         if (!legacy) {
             boolean unknown = info.created() == null;
-            key(out, NAME).writeString(info.name());
+            key(out, NAME).writeString(GoJson.wellFormed(info.name()));
             values.peers(key(out, ALLOCATIONS), info.allocations(), unknown);
             ValueWriter.strings(key(out, ORIGINS), info.origins(), unknown || isUnpinnedEverywhere(info));
             values.time(key(out, CREATED), info.created());
@@ -187,7 +187,7 @@ public final class PinJsonWriter {
     }
 
     private void peerStatus(JsonGenerator out, PeerPinStatus status) throws IOException {
-        key(out, PEERNAME).writeString(status.peername());
+        key(out, PEERNAME).writeString(GoJson.wellFormed(status.peername()));
         if (!legacy && status.ipfsPeerId() != null) {
             key(out, IPFS_PEER_ID).writeString(values.text(status.ipfsPeerId()));
         }
@@ -196,7 +196,7 @@ public final class PinJsonWriter {
         }
         key(out, STATUS).writeString((legacy ? legacyStatus(status.status()) : status.status()).text());
         values.time(key(out, TIMESTAMP), status.timestamp());
-        key(out, ERROR).writeString(status.error());
+        key(out, ERROR).writeString(GoJson.wellFormed(status.error()));
         if (!legacy) {
             key(out, ATTEMPT_COUNT).writeNumber(status.attemptCount());
             key(out, PRIORITY_PIN).writeBoolean(status.priorityPin());

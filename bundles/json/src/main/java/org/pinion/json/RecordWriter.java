@@ -55,7 +55,7 @@ public final class RecordWriter {
     public static void error(JsonGenerator out, int code, String message) throws IOException {
         out.writeStartObject();
         out.writeNumberField("code", code);
-        out.writeStringField("message", message);
+        out.writeStringField("message", GoJson.wellFormed(message));
         out.writeEndObject();
     }
 
@@ -72,13 +72,13 @@ public final class RecordWriter {
         out.writeStringField("version", info.version());
         out.writeStringField("commit", info.commit());
         out.writeStringField("rpc_protocol_version", info.rpcProtocol());
-        out.writeStringField("error", info.error());
+        out.writeStringField("error", GoJson.wellFormed(info.error()));
         out.writeObjectFieldStart("ipfs");
         optional(out, "id", ipfsId == null ? "" : ipfsId.toString());
         strings(out, "addresses", ipfs == null ? List.of() : ipfs.addresses(), ipfsId == null);
-        out.writeStringField("error", ipfs == null ? "" : ipfs.error());
+        out.writeStringField("error", GoJson.wellFormed(ipfs == null ? "" : ipfs.error()));
         out.writeEndObject();
-        out.writeStringField("peername", info.peername());
+        out.writeStringField("peername", GoJson.wellFormed(info.peername()));
         if (!info.problems().isEmpty()) {
             strings(out, "problems", info.problems(), false);
         }
@@ -103,9 +103,9 @@ public final class RecordWriter {
     }
 
     private static void metricFields(JsonGenerator out, Metric metric) throws IOException {
-        out.writeStringField("name", metric.name());
+        out.writeStringField("name", GoJson.wellFormed(metric.name()));
         out.writeStringField("peer", metric.peer().toString());
-        out.writeStringField("value", metric.value());
+        out.writeStringField("value", GoJson.wellFormed(metric.value()));
         out.writeNumberField("expire", metric.expireUnixNanos());
         out.writeBooleanField("valid", metric.valid());
         out.writeNumberField("weight", metric.weight());
@@ -127,7 +127,7 @@ public final class RecordWriter {
             out.writeNumberField("applied_index", member.applied());
             out.writeNumberField("snapshot_index", member.snapshot());
             out.writeNumberField("lag", member.lag());
-            out.writeStringField("error", member.error());
+            out.writeStringField("error", GoJson.wellFormed(member.error()));
             out.writeEndObject();
         }
         out.writeEndArray();
@@ -139,9 +139,9 @@ public final class RecordWriter {
         Instant until = problem.until();
         out.writeStartObject();
         out.writeStringField("peer", problem.peer().toString());
-        out.writeStringField("peername", problem.peername());
+        out.writeStringField("peername", GoJson.wellFormed(problem.peername()));
         out.writeStringField("code", problem.code());
-        out.writeStringField("text", problem.text());
+        out.writeStringField("text", GoJson.wellFormed(problem.text()));
         out.writeStringField("since", Rfc3339.format(problem.since(), ZoneOffset.UTC));
         optional(out, "until", until == null ? "" : Rfc3339.format(until, ZoneOffset.UTC));
         out.writeEndObject();
@@ -150,9 +150,9 @@ public final class RecordWriter {
     /** Writes a setting that differs between two peers. */
     public static void difference(JsonGenerator out, SettingDifference difference) throws IOException {
         out.writeStartObject();
-        out.writeStringField("key", difference.key());
-        out.writeStringField("here", difference.here());
-        out.writeStringField("there", difference.there());
+        out.writeStringField("key", GoJson.wellFormed(difference.key()));
+        out.writeStringField("here", GoJson.wellFormed(difference.here()));
+        out.writeStringField("there", GoJson.wellFormed(difference.there()));
         out.writeEndObject();
     }
 
@@ -180,7 +180,7 @@ public final class RecordWriter {
         for (HistoryReport.Need need : report.needs()) {
             out.writeStartObject();
             out.writeStringField("peer", need.peer().toString());
-            out.writeStringField("reason", need.reason());
+            out.writeStringField("reason", GoJson.wellFormed(need.reason()));
             out.writeEndObject();
         }
         out.writeEndArray();
@@ -194,7 +194,7 @@ public final class RecordWriter {
         for (RepoGc result : results) {
             out.writeObjectFieldStart(result.peer().toString());
             out.writeStringField("peer", result.peer().toString());
-            out.writeStringField("peername", result.peername());
+            out.writeStringField("peername", GoJson.wellFormed(result.peername()));
             out.writeArrayFieldStart("keys");
             for (RepoGc.Removed removed : result.keys()) {
                 out.writeStartObject();
@@ -216,7 +216,7 @@ public final class RecordWriter {
     /** Writes one entry of the output of an add. */
     public void added(JsonGenerator out, AddOutput.Added entry) throws IOException {
         out.writeStartObject();
-        out.writeStringField("name", entry.name());
+        out.writeStringField("name", GoJson.wellFormed(entry.name()));
         out.writeFieldName("cid");
         values.cid(out, entry.cid());
         optional(out, "bytes", entry.bytes());
@@ -235,7 +235,7 @@ public final class RecordWriter {
 
     private static void optional(JsonGenerator out, String key, String text) throws IOException {
         if (!text.isEmpty()) {
-            out.writeStringField(key, text);
+            out.writeStringField(key, GoJson.wellFormed(text));
         }
     }
 

@@ -26,16 +26,21 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.GlobalPinInfo;
+import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.TrackerStatus;
 
 class PinJsonTest {
     private static final Cid CID = Cid.parse("QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn");
@@ -124,6 +129,21 @@ class PinJsonTest {
         String name = "a" + "\uD83D\uDE00".repeat(5000);
         assertThat(write(named(name), PinForm.STORED, false)).contains(name);
         assertThat(write(named("\uDE00x\uD83D"), PinForm.STORED, false)).contains("\"\uFFFDx\uFFFD\"");
+    }
+
+    @Test
+    void unpairedSurrogatesAreAlsoReplacedInStatusesAndErrors() throws IOException {
+        String cut = "x\uD83D";
+        SortedMap<PeerId, PeerPinStatus> peers = new TreeMap<>();
+        peers.put(PEER, new PeerPinStatus(cut, null, List.of(), TrackerStatus.PIN_ERROR, null, cut, 1, false));
+        GlobalPinInfo info = new GlobalPinInfo(CID, cut, List.of(), List.of(), null, new TreeMap<>(), peers);
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try (JsonGenerator out = GoJson.compact(text)) {
+            new PinJsonWriter(time -> ZoneOffset.UTC, false).status(out, info);
+            RecordWriter.error(out, 400, cut);
+        }
+
+        assertThat(text.toString(StandardCharsets.UTF_8)).contains("x\uFFFD").doesNotContain("ud83d");
     }
 
     @Test
