@@ -21,7 +21,9 @@ import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -172,6 +174,11 @@ public final class FakeFramework {
         for (var names = values.keys(); names.hasMoreElements(); ) {
             Object name = names.nextElement();
             copy.put((String) name, values.get(name));
+        }
+        Set<String> distinct = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        if (!copy.keySet().stream().allMatch(distinct::add)) {
+            // As Configuration.update specifies.
+            throw new IllegalArgumentException("case variants of the same key");
         }
         configurations.put(pid, copy);
         changed(pid);

@@ -174,7 +174,7 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
                 } else {
                     requireNoRefusal(reactions.refusals());
                 }
-            } catch (ClusterException e) {
+            } catch (RuntimeException e) {
                 publish(previous);
                 reactions.awaitDelivery(DELIVERY_LIMIT);
                 throw e;
@@ -238,19 +238,21 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     public synchronized String set(String key, String value) {
         SettingAssignment assignment = new SettingAssignment(
                 key, value, running, pid -> targets.components.pids().contains(pid));
+        String label = assignment.label();
+        boolean existed = running.document().section(label) != null;
         Applied applied = apply(revisionOf(assignment.document()));
-        Stream<String> reports =
-                assignment.names().stream().map(name -> report(name, assignment.label(), applied.changes));
+        Stream<String> reports = assignment.names().stream().map(name -> report(name, label, existed, applied.changes));
         return Stream.concat(reports, applied.warnings.stream()).distinct().collect(Collectors.joining("; "));
     }
 
-    private String report(String name, String label, List<Change> changes) {
-        boolean unused = !running.runs(label) && running.document().section(label) != null;
+    private String report(String name, String label, boolean existed, List<Change> changes) {
+        boolean exists = running.document().section(label) != null;
+        String stored = exists && !running.runs(label) ? ": stored, but " + label + " is not active" : ": unchanged";
         return changes.stream()
                 .filter(change -> change.key().equals(name) || change.key().equals(label))
                 .reduce((first, last) -> last)
                 .map(change -> change.applies() == Applies.RESTART ? change.line() + SAVE_HINT : change.line())
-                .orElse(name + (unused ? ": stored, but " + label + " is not active" : ": unchanged"));
+                .orElse(name + (existed && !exists ? ": removed; it was not active" : stored));
     }
 
     @Override

@@ -25,6 +25,7 @@ import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
+import org.pinion.config.schema.SettingValues;
 import org.pinion.config.schema.ValueType;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -60,7 +61,8 @@ final class SettingAssignment {
             throw invalid(name + " is not a section or a key; name one, for example informer.disk.metric_ttl");
         }
         label = isCluster ? parts[0] : parts[0] + "." + parts[1];
-        section = running.loaded().schema().find(label).orElse(null);
+        // An edited section is validated against the declared schema, even if that does not apply to it yet.
+        section = running.loaded().declared().find(label).orElse(null);
         String path = name.equals(label) ? "" : name.substring(label.length() + 1);
         boolean removes = path.isEmpty() && text.strip().equals(NULL);
         boolean present = document.section(label) != null;
@@ -73,7 +75,7 @@ final class SettingAssignment {
             removeSection(parts[0], present);
         } else {
             if (!present) {
-                document.add(label, section == null ? Map.of() : section.toJson(running.wanted(label), false));
+                document.add(label, section == null ? Map.of() : section.toJson(initialValues(section), false));
             }
             assign(path, text);
         }
@@ -95,6 +97,11 @@ final class SettingAssignment {
     /** The keys that were assigned, each with its section; only the section if there were none. */
     List<String> names() {
         return names;
+    }
+
+    private SettingValues initialValues(Section declared) {
+        boolean applies = running.loaded().schema().sections().contains(declared);
+        return applies ? running.wanted(label) : declared.defaults();
     }
 
     private void removeSection(String type, boolean present) {

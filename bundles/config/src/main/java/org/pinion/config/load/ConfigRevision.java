@@ -186,12 +186,12 @@ public record ConfigRevision(
             @Nullable ActiveSection after,
             List<Change> changes) {
         Section section = next.loaded.schema().find(label).orElse(null);
+        boolean comparable = section != null && section.keys().stream().allMatch(key -> declares(label, key));
+        boolean edited = !Objects.equals(document.section(label), next.document.section(label));
+        if (!comparable && edited && before != null && after != null) {
+            changes.add(new Change(label, ": changed", Applies.AGAIN));
+        }
         if (section == null || loaded.schema().find(label).isEmpty()) {
-            if (!Objects.equals(document.section(label), next.document.section(label))
-                    && before != null
-                    && after != null) {
-                changes.add(new Change(label, ": changed", Applies.AGAIN));
-            }
             return;
         }
         SettingValues old = wanted(label);

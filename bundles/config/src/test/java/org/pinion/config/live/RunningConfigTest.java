@@ -39,11 +39,15 @@ import org.pinion.config.FakeFramework;
 import org.pinion.config.PeerDir;
 import org.pinion.config.PeerFiles;
 import org.pinion.config.check.UnauthenticatedListeners;
+import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.identity.PeerSecrets;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.SchemaBuilder;
+import org.pinion.config.schema.SchemaSource;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterConfig;
@@ -596,6 +600,54 @@ class RunningConfigTest {
         assertThat(framework.configurations())
                 .containsKey("org.pinion.api.pinsvcapi")
                 .doesNotContainKey("org.pinion.informer.numpin");
+    }
+
+    @Test
+    void aChangeThatConfigAdminRejectsIsRolledBack() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        RunningConfig running = start(peer);
+        String before = running.show("");
+        peer.set("informer/tags/metric_ttl", "\"7s\"").set("observations/mine", "{\"ttl\":1,\"TTL\":2}");
+
+        assertThatThrownBy(running::reload).hasMessageContaining("case variants");
+
+        assertThat(running.show("")).isEqualTo(before);
+        assertThat(property(TAGS, "metric.ttl")).isEqualTo("30s");
+        assertThat(running.set("informer.tags.metric_ttl", "1m")).endsWith("applied at once");
+    }
+
+    @Test
+    void aKeyThatAnUpdatedBundleRequiresCanBeSet() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir).set("informer/cores", "{}"));
+        String ttl = "'ttl': {'type': 'duration', 'description': 'TTL.'}";
+        String url = "'url': {'type': 'string', 'not_empty': true, 'description': 'URL.'}";
+        running.schemaChanged(withCores(ttl));
+        running.schemaChanged(withCores(ttl + "," + url));
+        assertThat(running.current().loaded().deferredFaults()).hasSize(1);
+
+        refusing.add("informer.cores");
+        assertThatThrownBy(() -> running.set("informer.cores.url", "wrong")).hasMessageContaining("cores refused");
+        refusing.clear();
+
+        assertThat(running.set("informer.cores.url", "right")).startsWith("informer.cores: changed");
+        assertThat(property("org.pinion.informer.cores", "url")).isEqualTo("right");
+        assertThat(running.current().loaded().deferredFaults()).isEmpty();
+    }
+
+    private static Schema withCores(String keys) {
+        SchemaBuilder builder = new SchemaBuilder();
+        JarSchemas.ofDistribution(builder::add);
+        String text = "{'sections': {'informer.cores': {'keys': {" + keys + "}}}}";
+        builder.add(new SchemaSource("org.example.cores", "cores.jar", text.replace('\'', '"')));
+        return builder.build();
+    }
+
+    @Test
+    void theRemovalOfAnInactiveSectionIsReported() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir).set("monitor/other", "{}"));
+
+        assertThat(running.set("monitor.other", "null")).isEqualTo("monitor.other: removed; it was not active");
+        assertThat(running.set("monitor.other", "null")).isEqualTo("monitor.other: unchanged");
     }
 
     @Test
