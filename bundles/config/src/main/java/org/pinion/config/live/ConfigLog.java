@@ -46,7 +46,8 @@ public final class ConfigLog {
 
     void schemaDeferred(String fault) {
         LOG.warn(
-                "a bundle's new schema does not apply until this is corrected, and the next start refuses it: {}",
+                "a bundle's new schema does not apply until this is corrected, nor do its defaults and CLUSTER_*"
+                        + " variables, including credentials; the next start refuses it: {}",
                 fault);
     }
 
