@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,28 +49,36 @@ class ReplicationTest {
 
     @Test
     void eachByteLeavesTheAdderOnceAndAFailingForwarderCostsOnlyItsOwnCopy() throws Exception {
-        try (ContentCluster started = new ContentCluster(3, false, folder, json -> {})) {
+        try (ContentCluster started = new ContentCluster(3, false, folder, ReplicationTest::keepMetrics)) {
             cluster = started.start();
             Content content = cluster.add(cluster.peer(0), new Random(1), BYTES, 2, cluster.peer(1), cluster.peer(2));
             assertThat(cluster.holders(content)).containsExactly(cluster.peer(1), cluster.peer(2));
             assertThat(pushedBytes(cluster.peer(0))).isBetween((long) BYTES, BYTES * 101L / 100);
 
-            TestPeer paused =
-                    addWhileTheForwarderFails(cluster.peer(0), peer -> Program.signal("STOP", peer.pid()), true);
+            TestPeer paused = addWhileTheForwarderFails(cluster.peer(0), peer -> Program.signal("STOP", peer.pid()));
             Program.signal("CONT", paused.pid());
             cluster.awaitHealthy();
 
             // Through another peer, because the first one now avoids the link that failed.
-            addWhileTheForwarderFails(cluster.peer(1), TestPeer::kill, true);
+            addWhileTheForwarderFails(cluster.peer(1), TestPeer::kill);
         }
     }
 
+    /** If a holder's metric expired on a busy machine, the adder would take its place and nobody would forward. */
+    private static void keepMetrics(ObjectNode json) {
+        json.withObject("/cluster").put("monitor_ping_interval", "6s");
+        json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "12s"));
+    }
+
     /** Returns the holder that failed. */
-    private TestPeer addWhileTheForwarderFails(TestPeer adder, Consumer<TestPeer> fault, boolean mayRepeat)
-            throws Exception {
+    private TestPeer addWhileTheForwarderFails(TestPeer adder, Consumer<TestPeer> fault) throws Exception {
         byte[] bytes = AddRequest.content(adder.name(), BYTES);
         List<TestPeer> holders = new ArrayList<>(cluster.peers());
         holders.remove(adder);
+        cluster.await("the adder can allocate to both holders", () -> {
+            String metrics = adder.get("/monitor/metrics/freespace").body();
+            return holders.stream().allMatch(holder -> metrics.contains(holder.id())) ? "" : metrics;
+        });
         Map<TestPeer, Long> before = new HashMap<>();
         for (TestPeer holder : holders) {
             before.put(holder, pushedBytes(holder));
@@ -105,11 +114,6 @@ class ReplicationTest {
             AddRequest.end(out);
         });
 
-        if (noFault.get() != null && mayRepeat) {
-            // On a busy machine metrics expire now and then, and the adder takes the place of a holder.
-            cluster.awaitHealthy();
-            return addWhileTheForwarderFails(adder, fault, false);
-        }
         if (noFault.get() != null) {
             throw new AssertionError("no holder was made to fail; the response is " + answer.body(), noFault.get());
         }

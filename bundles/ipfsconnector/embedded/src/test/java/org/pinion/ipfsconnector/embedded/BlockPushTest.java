@@ -175,6 +175,38 @@ class BlockPushTest {
         }
     }
 
+    @Test
+    void forwarderLimitsWhatAllPushesTogetherBufferForASilentHolder() throws Exception {
+        Node first = nodes.node("first", Map.of());
+        List<Block> blocks = file.subList(0, 15);
+        List<Wire> forwarded = new ArrayList<>();
+        try (ScriptedPushPeer silent = new ScriptedPushPeer()) {
+            for (int i = 0; i < 12; i++) {
+                CompletableFuture<Wire> forwarding = silent.acceptAsLast();
+                List<PushStream> streams = chain(ticket(first), silent.ticket());
+                forwarded.add(forwarding.join());
+                send(blocks, streams);
+                awaitStored(streams.subList(0, 1));
+            }
+
+            assertThatThrownBy(() -> forwarded.get(11).in().readAllBytes()).hasMessageContaining("reset");
+            assertThat(forwarded.get(0).in().readAllBytes().length).isGreaterThan(15 << 18);
+        }
+    }
+
+    @Test
+    void pushesFailWhenTheSendersNodeCloses() throws Exception {
+        List<PushStream> streams = chain(ticket(nodes.node("first", Map.of())), ticket(last));
+        send(file.subList(0, 20), streams);
+
+        nodes.close(sender);
+
+        send(file.subList(20, file.size()), streams);
+        for (PushStream stream : streams) {
+            assertThat(stream.end()).failsWithin(Duration.ofSeconds(10));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void forwardedBlockThatIsCorruptOrNotAnnouncedIsNotStored(boolean corrupt) throws Exception {

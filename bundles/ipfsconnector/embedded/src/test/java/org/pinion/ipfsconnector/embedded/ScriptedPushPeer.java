@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.KeyType;
@@ -53,6 +55,7 @@ final class ScriptedPushPeer implements AutoCloseable {
 
     private final Host host;
     private final CompletableFuture<Stream> inbound = new CompletableFuture<>();
+    private final BlockingQueue<Stream> allInbound = new LinkedBlockingQueue<>();
 
     /** One end of a stream. */
     record Wire(Stream stream, StreamInput in) {
@@ -95,7 +98,10 @@ final class ScriptedPushPeer implements AutoCloseable {
                 .orElseThrow()
                 .open(HostSettings.of(PrivateKey.generate(KeyType.ED25519))
                         .withListen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"))));
-        host.handle(PushService.PROTOCOL, inbound::complete);
+        host.handle(PushService.PROTOCOL, stream -> {
+            inbound.complete(stream);
+            allInbound.add(stream);
+        });
     }
 
     PeerId id() {
@@ -112,6 +118,25 @@ final class ScriptedPushPeer implements AutoCloseable {
         return new Wire(host.newStream(ticket.node(), List.of(PushService.PROTOCOL))
                 .toCompletableFuture()
                 .join());
+    }
+
+    /** Accepts a push as the last holder, and returns the stream of the previous holder without reading a block. */
+    CompletableFuture<Wire> acceptAsLast() {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                accept(TICKET);
+                return accept(FORWARD_KEY);
+            } catch (IOException | InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+
+    private Wire accept(int credential) throws IOException, InterruptedException {
+        Wire wire = new Wire(allInbound.take());
+        wire.expect(credential);
+        wire.send(ACCEPTED, "key");
+        return wire;
     }
 
     /** Accepts a push as a holder and connects to the next holder; never reads a block. */

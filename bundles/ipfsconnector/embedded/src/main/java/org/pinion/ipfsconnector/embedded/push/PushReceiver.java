@@ -16,6 +16,7 @@ package org.pinion.ipfsconnector.embedded.push;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
@@ -47,10 +48,16 @@ final class PushReceiver implements Cursor<Block> {
     /** The sender's window keeps the backlog below this, unless the sender has dropped the next holder. */
     private static final long MAX_FORWARD_BACKLOG_BYTES = PushSender.WINDOW_BYTES * 3 / 2;
 
+    /** Once all pushes together have this backlog, each may have only {@link #MIN_FORWARD_BACKLOG_BYTES}. */
+    private static final long MAX_TOTAL_BACKLOG_BYTES = 32 << 20;
+
+    private static final long MIN_FORWARD_BACKLOG_BYTES = 1 << 20;
+
     private final Stream sender;
     private final String forwardKey;
     private final CompletableFuture<Stream> forwarder;
     private final PushDialer dialer;
+    private final AtomicLong totalBacklogBytes;
     private final LongSupplier nanoTime;
     private @Nullable PushReader reader;
     private @Nullable ForwardedBlocks forwarded;
@@ -68,17 +75,20 @@ final class PushReceiver implements Cursor<Block> {
      * Prepares to receive on a stream whose ticket is valid.
      *
      * @param forwarder completes with the stream that presents {@code forwardKey}
+     * @param totalBacklogBytes the bytes that all pushes to this node have yet to forward
      */
     PushReceiver(
             Stream sender,
             String forwardKey,
             CompletableFuture<Stream> forwarder,
             PushDialer dialer,
+            AtomicLong totalBacklogBytes,
             LongSupplier nanoTime) {
         this.sender = sender;
         this.forwardKey = forwardKey;
         this.forwarder = forwarder;
         this.dialer = dialer;
+        this.totalBacklogBytes = totalBacklogBytes;
         this.nanoTime = nanoTime;
     }
 
@@ -126,7 +136,8 @@ final class PushReceiver implements Cursor<Block> {
         if (next != null) {
             successor = dialer.open(PushMessage.Type.FORWARD_KEY, next)
                     .join()
-                    .map(accepted -> new Successor(accepted.stream(), new PushWriter(accepted.stream())))
+                    .map(PushDialer.Accepted::stream)
+                    .map(stream -> new Successor(stream, new PushWriter(stream, totalBacklogBytes)))
                     .orElse(null);
         }
         return started;
@@ -190,7 +201,9 @@ final class PushReceiver implements Cursor<Block> {
         if (next == null) {
             return;
         }
-        if (next.writer().hasFailed() || next.writer().unsentBytes() > MAX_FORWARD_BACKLOG_BYTES) {
+        boolean isOverTotal = totalBacklogBytes.get() > MAX_TOTAL_BACKLOG_BYTES;
+        long limit = isOverTotal ? MIN_FORWARD_BACKLOG_BYTES : MAX_FORWARD_BACKLOG_BYTES;
+        if (next.writer().hasFailed() || next.writer().unsentBytes() > limit) {
             abortForwarding();
         } else {
             next.writer().block(block);

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -67,6 +68,7 @@ public final class PushService implements BlockPush, AutoCloseable {
     private final Lane lane;
     private final PushDialer dialer;
     private final PushTickets tickets;
+    private final AtomicLong forwardBacklogBytes = new AtomicLong();
 
     /** The running pushes to this node by their forward keys; bounded by the workers of {@link #store}. */
     private final Map<String, CompletableFuture<Stream>> forwarders = new ConcurrentHashMap<>();
@@ -189,7 +191,7 @@ public final class PushService implements BlockPush, AutoCloseable {
         CompletableFuture<Stream> forwarder = new CompletableFuture<>();
         forwarders.put(forwardKey, forwarder);
         Registration retention = network.retain(stream.remotePeer());
-        PushReceiver blocks = new PushReceiver(stream, forwardKey, forwarder, dialer, nanoTime);
+        PushReceiver blocks = new PushReceiver(stream, forwardKey, forwarder, dialer, forwardBacklogBytes, nanoTime);
         store.apply(blocks).whenComplete((none, failure) -> {
             forwarders.remove(forwardKey);
             PushMessage result = failure == null
