@@ -69,6 +69,7 @@ if [ -n "$program_is_peer" ]; then
     # The young generation is always resident, so it starts small and grows with the old one, which only load fills.
     # Netty's usual allocator frees large buffers and clears new ones all the time; the other keeps pieces of a megabyte,
     # and each thread the buffers that it reads into.
+    # Netty's leak detection records a stack trace for a sample of the buffers; it is a tool for development.
     # One provider of locales is enough: Java lists those of each one when the APIs start.
     # shellcheck disable=SC2206 # options are separated by blanks
     program_jvm=(
@@ -78,6 +79,7 @@ if [ -n "$program_is_peer" ]; then
         -XX:CompileCommand=quiet "${compiler[@]}"
         -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
         -Dio.netty.allocator.maxCachedBufferCapacity=524288 -Dio.netty.allocator.normalCacheSize=2
+        -Dio.netty.leakDetection.level=disabled
         -Djava.awt.headless=true -Dfile.encoding=UTF-8 -Djava.locale.providers=CLDR
         ${PINION_JAVA_OPTS:-}
     )

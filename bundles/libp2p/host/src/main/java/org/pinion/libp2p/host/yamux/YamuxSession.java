@@ -19,6 +19,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -52,6 +54,7 @@ public final class YamuxSession extends ChannelInboundHandlerAdapter implements 
     private volatile @Nullable ChannelHandlerContext context;
     private @Nullable NetworkException closed;
     private boolean goneAway;
+    private boolean usesBoringSsl;
     private long receivedBytes;
     private @Nullable Outlet outlet;
     private @Nullable KeepAlive keepAlive;
@@ -71,6 +74,8 @@ public final class YamuxSession extends ChannelInboundHandlerAdapter implements 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
+        usesBoringSsl = tls != null && tls.engine() instanceof ReferenceCountedOpenSslEngine;
         Parts parts = new Parts();
         outlet = new Outlet(parts, ctx);
         KeepAlive pings = new KeepAlive(parts, ctx.executor());
@@ -342,8 +347,9 @@ public final class YamuxSession extends ChannelInboundHandlerAdapter implements 
         return context().executor().schedule(task, delay, unit);
     }
 
+    /** BoringSSL would copy a heap buffer to a direct one, whereas Noise and Java's TLS work on arrays. */
     ByteBuf buffer(int bytes) {
-        return Unpooled.buffer(bytes, bytes);
+        return usesBoringSsl ? context().alloc().directBuffer(bytes, bytes) : Unpooled.buffer(bytes, bytes);
     }
 
     void enqueue(YamuxStream stream) {
