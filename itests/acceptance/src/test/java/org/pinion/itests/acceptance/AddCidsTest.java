@@ -37,6 +37,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What a running peer makes of content has the CIDs that Kubo gives, and is pinned. */
+@Extended
 class AddCidsTest {
     @TempDir
     static Path folder;

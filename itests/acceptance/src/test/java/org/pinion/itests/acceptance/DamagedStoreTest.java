@@ -86,6 +86,7 @@ class DamagedStoreTest {
     }
 
     @Test
+    @Extended
     void aCorruptLogACorruptTableAndFailingWritesAreProblems() throws Exception {
         try (TestPeer peer = peer(json -> {}).start()) {
             Path store = peer.folder().resolve("pinion/data/rocksdb");
@@ -157,6 +158,7 @@ class DamagedStoreTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "mvstore"})
+    @Extended
     void addedContentSurvivesAPowerLoss(String datastore) throws Exception {
         int rpc = TestPeer.freePort();
         try (TestPeer peer = peer(json -> {

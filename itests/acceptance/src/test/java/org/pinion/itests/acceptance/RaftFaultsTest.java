@@ -46,6 +46,7 @@ import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What three peers under raft do when some of them die or cannot reach each other. */
+@Extended
 class RaftFaultsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** With the default timeouts. */
