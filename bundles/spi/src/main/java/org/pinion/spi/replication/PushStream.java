@@ -42,7 +42,7 @@ public interface PushStream {
 
     /**
      * Ends the push. The result completes when the node has verified and fsynced every block, or fails with a {@link
-     * ClusterException}. It has no timeout.
+     * org.pinion.spi.ClusterException}. It has no timeout.
      */
     CompletableFuture<Void> end();
 
