@@ -40,6 +40,13 @@
     <module>bundles/json</module>
     <module>bundles/exec</module>
     <module>bundles/cluster</module>
+    <module>bundles/maintenance/placement</module>
+    <module>bundles/maintenance/sizes</module>
+    <module>bundles/maintenance/repair</module>
+    <module>bundles/maintenance/rebalance</module>
+    <module>bundles/maintenance/scrub</module>
+    <module>bundles/maintenance/trash</module>
+    <module>bundles/maintenance/failures</module>
     <module>bundles/config</module>
     <module>bundles/supervision</module>
     <module>bundles/events</module>
@@ -179,6 +186,41 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.placement</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.sizes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.repair</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.rebalance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.scrub</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.trash</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.failures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

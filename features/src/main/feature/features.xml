@@ -261,6 +261,41 @@
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.adder/${project.version}</bundle>
   </feature>
+  <feature name="pinion-maintenance-placement" description="Placement rules, and the explanation of an allocation" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.placement/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-maintenance-sizes" description="Sizes of pins, space reservations and the high-water mark" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.sizes/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-maintenance-repair" description="The controller that repairs pins and drains peers" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.repair/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-maintenance-rebalance" description="Plans moves that fill the peers in proportion to their capacity" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.rebalance/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-maintenance-scrub" description="Verifies every pinned block periodically" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.scrub/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-maintenance-trash" description="Retains unpinned content so that an unpin can be undone" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.trash/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-maintenance-failures" description="Lists, retries and drops failed pins" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.failures/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>
     <feature>pinion-cluster</feature>
@@ -398,5 +433,12 @@
     <feature>pinion-observations-tracing</feature>
     <feature>pinion-cli-shell</feature>
     <feature>pinion-api-gateway</feature>
+    <feature>pinion-maintenance-placement</feature>
+    <feature>pinion-maintenance-sizes</feature>
+    <feature>pinion-maintenance-repair</feature>
+    <feature>pinion-maintenance-rebalance</feature>
+    <feature>pinion-maintenance-scrub</feature>
+    <feature>pinion-maintenance-trash</feature>
+    <feature>pinion-maintenance-failures</feature>
   </feature>
 </features>
