@@ -192,6 +192,7 @@ public final class PeerInitializer {
                 .flatMap(labels -> labels)
                 .forEach(label -> sections.put(label, defaults(label)));
         if (embedded) {
+            applyEmbeddedDefaults();
             get(EMBEDDED).set("listen_multiaddresses", ListenAddresses.EMBEDDED_NODE);
             get(EMBEDDED).set("routing", "auto");
         }
@@ -199,6 +200,21 @@ public final class PeerInitializer {
         new SecureRandom().nextBytes(secret);
         get("cluster").set("secret", HexFormat.of().formatHex(secret));
         get("cluster").set("peername", LoadedConfig.hostName());
+    }
+
+    /** A file for Kubo gets no maintenance sections, so that it stays like the one that IPFS Cluster writes. */
+    private void applyEmbeddedDefaults() {
+        for (Section section : schema.sections()) {
+            if (section.type().equals(Schema.MAINTENANCE) && !section.keys().isEmpty()) {
+                sections.put(section.label(), section.defaults());
+            }
+            SettingValues values = sections.get(section.label());
+            for (SettingKey key : section.keys()) {
+                if (values != null && key.embeddedInit() != null) {
+                    values.set(key.path(), key.embeddedInit());
+                }
+            }
+        }
     }
 
     private SettingValues defaults(String label) {

@@ -121,6 +121,9 @@ public final class ComponentSelection {
         single("allocator", "allocator.balanced");
         connector();
         addRemainingSections();
+        loaded.schema().sections().stream()
+                .filter(section -> section.type().equals(Schema.MAINTENANCE))
+                .forEach(section -> add(section.label()));
         if (active.values().stream().noneMatch(section -> section.type().equals("informer"))
                 && !loaded.isFaulty("informer")) {
             faults.add(loaded.origin() + ": informer: no component, must be at least one, for example tags"

@@ -36,11 +36,15 @@ public final class Schema {
             "monitor",
             "allocator",
             "informer",
+            "maintenance",
             "observations",
             "datastore");
 
     /** The types of which several components run at once. */
-    public static final Set<String> MANY = Set.of("api", "informer", "observations");
+    public static final Set<String> MANY = Set.of("api", "informer", "maintenance", "observations");
+
+    /** The type whose declared sections run with their defaults even if the file lacks them, as earlier files do. */
+    public static final String MAINTENANCE = "maintenance";
 
     /** The section {@code cluster}. This bundle declares it, because it reads the secret and the identity from it. */
     public static final Section CLUSTER = clusterSection();

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.schema.SettingKey.Applies;
 import org.pinion.config.schema.SettingKey.IfInvalid;
@@ -42,6 +41,7 @@ final class SectionParser {
             RuleParser.ATTRIBUTES,
             "type",
             "default",
+            "embedded_init",
             "unit",
             "description",
             "applies",
@@ -112,7 +112,7 @@ final class SectionParser {
                 name,
                 section.text("description", ""),
                 List.copyOf(keys.values()),
-                section.choice("environment", ENVIRONMENT, "if_present"),
+                section.choice("environment", ENVIRONMENT, "if_present") || type.equals(Schema.MAINTENANCE),
                 List.copyOf(checks),
                 source.bundle(),
                 source.origin());
@@ -158,7 +158,8 @@ final class SectionParser {
         return new SettingKey(
                 path,
                 type,
-                defaultValue(key, type, rules),
+                key.has("default") ? value(key, "default", type, rules) : type.zero(),
+                key.has("embedded_init") ? value(key, "embedded_init", type, rules) : null,
                 key.choice("if_missing", IF_MISSING, "default"),
                 key.flag("zero_is_default"),
                 key.choice("written", WRITTEN, "always"),
@@ -172,15 +173,12 @@ final class SectionParser {
                 key.flag("listener"));
     }
 
-    private static @Nullable Object defaultValue(Attributes key, ValueType type, List<Rule> rules) {
-        if (!key.has("default")) {
-            return type.zero();
-        }
-        Object json = key.json().get("default");
-        Object value = RuleParser.value(key, "default", Objects.requireNonNull(json), type);
+    private static Object value(Attributes key, String attribute, ValueType type, List<Rule> rules) {
+        Object json = key.json().get(attribute);
+        Object value = RuleParser.value(key, attribute, Objects.requireNonNull(json), type);
         for (Rule rule : rules) {
             if (!rule.holds().test(value)) {
-                throw key.invalid("default is " + JsonTree.compact(json) + ", must be " + rule.range());
+                throw key.invalid(attribute + " is " + JsonTree.compact(json) + ", must be " + rule.range());
             }
         }
         return value;

@@ -26,6 +26,7 @@ import org.pinion.config.file.JsonTree;
  * @param path the names below the section, joined by dots: {@code connection_manager.high_water}
  * @param kind the type of its value
  * @param fallback the default; null if the key has no value by default
+ * @param embeddedInit the value in a new file for an embedded IPFS node; null if that is the default
  * @param missing the value if the enclosing object is present without the key
  * @param zeroIsDefault whether 0, false and an empty value select the default
  * @param written when {@code init} writes the key
@@ -42,6 +43,7 @@ public record SettingKey(
         String path,
         ValueType kind,
         @Nullable Object fallback,
+        @Nullable Object embeddedInit,
         Missing missing,
         boolean zeroIsDefault,
         Written written,
