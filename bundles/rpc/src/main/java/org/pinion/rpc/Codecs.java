@@ -58,6 +58,7 @@ final class Codecs {
         add(NodeWithMeta.class, new NodeCodec());
         add(PushTicket.class, new PushTicketCodec());
         add(RepoGc.class, new RepoGcCodec());
+        add(QueryFrame.class, QueryFrame.CODEC);
         add(Pin.class, new PinCodec());
         add(PinInfo.class, new PinInfoCodec());
         add(StatusRows.class, new StatusRowsCodec());

@@ -36,10 +36,12 @@ import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +79,9 @@ public final class RpcServer {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    volatile List<QueryHandler> queryHandlers = List.of();
+
     /** Begins to serve the RPC protocol on the cluster host. */
     @Activate
     public RpcServer(
@@ -88,6 +93,7 @@ public final class RpcServer {
         parts = new Parts(context);
         trust = parts.of(TrustPolicy.class);
         methods = new ServerMethods(parts);
+        methods.serveQueries(this::answer);
         if (Boolean.parseBoolean(context.getProperty(FOLLOW))) {
             // A follower's IPFS node belongs to a volunteer and may hold unpinned data that is not the cluster's.
             methods.close(RpcMethods.CLUSTER_REPO_GC_LOCAL);
@@ -110,6 +116,14 @@ public final class RpcServer {
         dropped.forEach(stream -> stream.reset(Stream.RESET_NONE));
         parts.close();
         workers.close();
+    }
+
+    PeerId id() {
+        return host.id();
+    }
+
+    Cursor<QueryFrame> answer(PeerId caller, QueryFrame request) {
+        return new QueryResponse(queryHandlers, caller, request);
     }
 
     private void accept(Stream stream) {

@@ -214,11 +214,14 @@ final class ServerCall implements Runnable {
         RpcMethod<A, R> method = streaming.method();
         input.setTimeout(ARGUMENT_LIMIT);
         try (Cursor<A> arguments = new Arguments<>(method);
-                Cursor<R> results = streaming.body().apply(arguments)) {
+                Cursor<R> results = streaming.body().apply(stream.remotePeer(), arguments)) {
             R result = results.next();
             while (result != null) {
                 Frames.writeSuccess(out, id);
                 write(method.result(), result);
+                if (result instanceof QueryFrame) {
+                    out.flush(); // a handler may block before its next document
+                }
                 result = results.next();
             }
         } catch (ProtocolException tooLarge) {

@@ -21,9 +21,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.rpc.Frames.ServiceId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -102,8 +104,8 @@ final class ServerMethods {
     /** One argument, one result. */
     record Unary<A, R>(RpcMethod<A, R> method, Function<A, CompletionStage<R>> body) {}
 
-    /** Many arguments, many results. */
-    record Streaming<A, R>(RpcMethod<A, R> method, Function<Cursor<A>, Cursor<R>> body) {}
+    /** Many arguments, many results; the body is also given the caller. */
+    record Streaming<A, R>(RpcMethod<A, R> method, BiFunction<PeerId, Cursor<A>, Cursor<R>> body) {}
 
     ServerMethods(Parts parts) {
         ofCluster(parts);
@@ -213,7 +215,16 @@ final class ServerMethods {
     }
 
     private <A, R> void streaming(RpcMethod<A, R> method, Function<Cursor<A>, Cursor<R>> body) {
-        streaming.put(ServiceId.of(method), new Streaming<>(method, body));
+        streaming.put(ServiceId.of(method), new Streaming<>(method, (caller, arguments) -> body.apply(arguments)));
+    }
+
+    /** Serves the queries of bundles. Must be called before the first call is served. */
+    void serveQueries(BiFunction<PeerId, QueryFrame, Cursor<QueryFrame>> answer) {
+        streaming.put(
+                ServiceId.of(QueryFrame.METHOD),
+                new Streaming<>(
+                        QueryFrame.METHOD,
+                        (caller, requests) -> answer.apply(caller, Codecs.required(requests.next(), "a query"))));
     }
 
     private static <R> Cursor<R> one(CompletionStage<R> result) {

@@ -18,6 +18,8 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.query.PeerNames;
 
 /** Assembles this package: the pings and metrics that this peer publishes, and the checks on those of the others. */
 public final class HeartbeatModule {
@@ -40,6 +42,9 @@ public final class HeartbeatModule {
     }
 
     public void register(Registrations services) {
+        MemberNames names = new MemberNames(peer);
+        services.add(PeerNames.class, names);
+        services.add(AlertListener.class, names);
         services.add(InformerTrigger.class, informers);
         services.add(ProblemSource.class, new ClockSkew(peer));
         services.add(ProblemSource.class, new FullPeers(peer));

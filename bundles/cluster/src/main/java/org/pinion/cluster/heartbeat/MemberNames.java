@@ -1,0 +1,143 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Alert;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Metric;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.query.PeerNames;
+
+/** The members and their names, taken from their pings. Any thread. */
+final class MemberNames implements PeerNames, AlertListener {
+    private static final int MAX_STOPPED = 1024;
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Part<Monitor> monitor;
+    private final Part<Consensus> consensus;
+    private final Part<ClusterConfig> config;
+    private final ClusterBoundary boundary;
+
+    /** The names of peers whose pings have stopped, the oldest first; the monitor forgets those peers. */
+    private final Map<PeerId, String> stopped = new LinkedHashMap<>();
+
+    MemberNames(LocalPeer peer) {
+        self = peer.id();
+        executors = peer.executors();
+        monitor = peer.part(Monitor.class);
+        consensus = peer.part(Consensus.class);
+        config = peer.part(ClusterConfig.class);
+        boundary = new ClusterBoundary(peer);
+    }
+
+    @Override
+    public void alert(Alert alert) {
+        Metric metric = alert.metric();
+        if (metric.name().equals("ping") && !PingValue.namesAnotherCluster(metric.value(), boundary.ownCluster())) {
+            synchronized (stopped) {
+                stopped.put(metric.peer(), PingValue.parse(metric.value()).peername());
+                if (stopped.size() > MAX_STOPPED) {
+                    stopped.remove(stopped.keySet().iterator().next());
+                }
+            }
+        }
+    }
+
+    @Override
+    public List<PeerId> members() {
+        Set<PeerId> all = new TreeSet<>(Comparator.comparing(PeerId::toString));
+        synchronized (stopped) {
+            all.addAll(stopped.keySet());
+        }
+        all.removeIf(boundary.members().negate());
+        all.add(self);
+        Consensus listed = consensus.now();
+        if (listed != null) {
+            all.addAll(listed.peers());
+        }
+        return List.copyOf(all);
+    }
+
+    @Override
+    public boolean isAlive(PeerId peer) {
+        Instant now = executors.clock().instant();
+        return peer.equals(self)
+                || lastPing(peer).filter(ping -> !ping.isDiscardable(now)).isPresent();
+    }
+
+    @Override
+    public String name(PeerId peer) {
+        ClusterConfig own = peer.equals(self) ? config.now() : null;
+        String name = own != null
+                ? own.settings().peername()
+                : lastPing(peer)
+                        .map(ping -> PingValue.parse(ping.value()).peername())
+                        .orElse("");
+        if (name.isEmpty()) {
+            synchronized (stopped) {
+                name = stopped.getOrDefault(peer, "");
+            }
+        }
+        return name.isEmpty() ? peer.toString() : name;
+    }
+
+    private Optional<Metric> lastPing(PeerId peer) {
+        Monitor metrics = monitor.now();
+        return metrics == null ? Optional.empty() : metrics.latest("ping", peer);
+    }
+
+    /** An ID is tried first, because a peer chooses its own name and could take the ID of another. */
+    @Override
+    public PeerId resolve(String idOrName) {
+        try {
+            return PeerId.parse(idOrName);
+        } catch (IllegalArgumentException notAnId) {
+            return named(idOrName);
+        }
+    }
+
+    private PeerId named(String name) {
+        List<PeerId> found =
+                members().stream().filter(peer -> name(peer).equals(name)).toList();
+        if (found.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "no member is named \"" + name
+                            + "\", and it is not a peer ID; \"ipfs-cluster-ctl peers ls\" lists them");
+        }
+        if (found.size() > 1) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    found.size() + " members are named \"" + name + "\"; give the ID of one, such as " + found.get(0));
+        }
+        return found.get(0);
+    }
+}
