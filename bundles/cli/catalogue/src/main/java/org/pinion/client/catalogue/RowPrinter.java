@@ -14,12 +14,15 @@
 package org.pinion.client.catalogue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.client.TerminalText;
+import org.pinion.client.TextRenderer;
 import org.pinion.client.TextTable;
+import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointCommand.Column;
 
@@ -51,7 +54,7 @@ final class RowPrinter {
             if (json) {
                 call.print(JsonRows.json(row, true) + "\n");
             } else if (!form.template().isEmpty()) {
-                call.print(line(filled(row)) + "\n");
+                filled(row).lines().forEach(text -> call.print(line(text) + "\n"));
             } else if (row instanceof Map<?, ?> fields) {
                 call.print(first ? "" : "\n");
                 fields("", fields);
@@ -61,9 +64,26 @@ final class RowPrinter {
         }
     }
 
+    /** Only the field {@code message} may span lines; in any other, a line break could forge a row. */
     private String filled(Object row) {
-        return FIELD.matcher(form.template())
-                .replaceAll(field -> Matcher.quoteReplacement(JsonRows.text(row, field.group(1))));
+        return FIELD.matcher(form.template()).replaceAll(field -> {
+            String text = cell(row, field.group(1));
+            return Matcher.quoteReplacement(field.group(1).equals("message") ? text : line(text));
+        });
+    }
+
+    /** The text of a field, which may end in {@code :size} for bytes or {@code :duration} for seconds. */
+    private static String cell(Object row, String field) {
+        boolean size = field.endsWith(":size");
+        if (!size && !field.endsWith(":duration")) {
+            return JsonRows.text(row, field);
+        }
+        String text = JsonRows.text(row, field.substring(0, field.lastIndexOf(':')));
+        if (!text.matches(size ? "[0-9]{1,18}" : "[0-9]{1,9}")) {
+            return text;
+        }
+        long number = Long.parseLong(text);
+        return size ? TextRenderer.bytes(number) : GoDuration.format(Duration.ofSeconds(number));
     }
 
     private void fields(String prefix, Map<?, ?> fields) {
@@ -88,8 +108,7 @@ final class RowPrinter {
             do {
                 Object row = call.unlessInterrupted(rows.row());
                 call.print(table.add(columns.stream()
-                        .map(column -> line(
-                                column.field().isEmpty() ? JsonRows.text(row) : JsonRows.text(row, column.field())))
+                        .map(column -> line(column.field().isEmpty() ? JsonRows.text(row) : cell(row, column.field())))
                         .toList()));
             } while (rows.next());
         } finally {
@@ -111,6 +130,8 @@ final class RowPrinter {
         }
         return names.isEmpty()
                 ? List.of(new Column("value", ""))
-                : names.stream().map(name -> new Column(name, name)).toList();
+                : names.stream()
+                        .map(name -> new Column(name.split(":", 2)[0], name))
+                        .toList();
     }
 }

@@ -171,6 +171,16 @@ public final class Ctl {
         boolean help = (group && takeHelpWord(words, 1)) || helpBefore;
         Command<ClientRun> command = peer.find(words);
         if (command != null) {
+            if (group && command.path().equals(first) && (help || isHelp(words, 1))) {
+                out.print(Help.command(command) + "\n"
+                        + Help.group(
+                                first,
+                                "Its subcommands",
+                                members.stream()
+                                        .filter(member -> !member.path().equals(first))
+                                        .toList()));
+                return OK;
+            }
             // the lookup has closed the transports of the first settings
             return help ? help(command) : run(command, global, Connecting.settings(global, environment), words, true);
         }

@@ -31,7 +31,8 @@ final class Help {
             order. All addresses of a DNS name are tried.
             An address that ends in /p2p/<peer id>, or a /dnsaddr, is reached over libp2p, which encrypts the connection \
             and authenticates the peer. If the API is served by the cluster's own host, --secret must give the cluster secret.
-            Bundles on the peer can contribute more commands; "commands --contributed" lists them.
+            Bundles on the peer contribute more commands, such as "peers drain", repair, rebalance, usage, explain, scrub, \
+            trash and failed; "commands --contributed" lists them.
             Exit codes: 0 success, 1 invalid arguments or no usable response, 2 the API returned an error, 3 unknown \
             command, 62 the wait timed out.
             """;

@@ -15,6 +15,7 @@ package org.pinion.cli.ctl;
 
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
@@ -53,7 +54,7 @@ final class PeerCommandLookup {
         return commands.stream()
                 .filter(command ->
                         command.path().equals(words.get(0)) || command.path().equals(two))
-                .findFirst()
+                .max(Comparator.comparingInt(command -> command.path().length()))
                 .orElse(null);
     }
 

@@ -158,6 +158,23 @@ class ContributedCommandsTest {
     }
 
     @Test
+    void aWordCanBeACommandAndAGroupWithFormattedFields() {
+        bench.answer("GET /commands", """
+                [{"words":"failed","summary":"Lists","method":"GET","path":"/failed","template":"{b:size} {s:duration} {x:size}"},
+                 {"words":"failed retry","summary":"Retries","method":"POST","path":"/failed","template":"{message}"}]
+                """);
+        bench.answer("GET /failed", "{\"b\":1500000000,\"s\":125,\"x\":\"unknown\"}");
+        bench.answer("POST /failed", "{\"message\":\"one\\ntwo\"}");
+
+        assertThat(bench.run("failed")).isZero();
+        assertThat(bench.out).isEqualTo("1.5 GB 2m5s unknown\n");
+        assertThat(bench.run("failed", "retry")).isZero();
+        assertThat(bench.out).isEqualTo("one\ntwo\n");
+        assertThat(bench.run("failed", "--help")).isZero();
+        assertThat(bench.out).contains("Lists", "Retries");
+    }
+
+    @Test
     void failuresHaveTheUsualExitCodes() {
         assertThat(bench.run("--enc", "json", "greet", "a")).isEqualTo(2);
         assertThat(bench.out).contains("\"code\": 404");

@@ -15,12 +15,10 @@ package org.pinion.cli.shell;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.apache.karaf.shell.api.console.Registry;
 import org.pinion.client.catalogue.Catalogue;
 import org.pinion.client.catalogue.Command;
@@ -114,17 +112,14 @@ final class CommandTable {
         return new ClusterCommand(name(command), command, COMMON, context);
     }
 
-    /** Commands and groups share one namespace. */
-    private static boolean isFree(ClusterCommand command, List<ClusterCommand> others) {
-        Set<String> names = new HashSet<>();
-        Set<String> groups = new HashSet<>();
-        for (ClusterCommand other : others) {
-            names.add(other.getName());
-            groups.add(other.command().group());
-        }
-        return !names.contains(command.getName())
-                && !groups.contains(command.getName())
-                && !names.contains(command.command().group());
+    /** Commands and groups share one namespace, but a contributed command may have contributed subcommands. */
+    private boolean isFree(ClusterCommand command, List<ClusterCommand> others) {
+        String name = command.getName();
+        String group = command.command().group();
+        return others.stream().noneMatch(other -> other.getName().equals(name))
+                && builtIn.stream()
+                        .noneMatch(other -> other.command().group().equals(name)
+                                || other.getName().equals(group));
     }
 
     /** Karaf unregisters by name, so an old command has to go before its replacement comes. */

@@ -30,6 +30,9 @@ final class Group extends CompletedCommand {
     private final String name;
     private final Map<String, ClusterCommand> members = new TreeMap<>();
 
+    /** The command that has the name of the group, which runs if no subcommand is given. */
+    private @Nullable ClusterCommand own;
+
     private Group(String name) {
         this.name = name;
     }
@@ -43,6 +46,12 @@ final class Group extends CompletedCommand {
                 groups.computeIfAbsent(command.command().group(), Group::new)
                         .members
                         .put(command.command().name(), command);
+            }
+        }
+        for (ClusterCommand command : commands) {
+            Group group = groups.get(command.getName());
+            if (group != null) {
+                group.own = command;
             }
         }
         return groups.values();
@@ -60,13 +69,16 @@ final class Group extends CompletedCommand {
     }
 
     boolean hasSameMembers(Group other) {
-        return members.equals(other.members);
+        return members.equals(other.members) && Objects.equals(own, other.own);
     }
 
     @Override
     public @Nullable Object execute(Session session, List<Object> arguments) throws Exception {
         String word = arguments.isEmpty() ? "" : String.valueOf(arguments.get(0));
         ClusterCommand member = members.get(word);
+        if (member == null && own != null) {
+            return own.execute(session, arguments);
+        }
         if (member == null) {
             ShellFailure wrong = ShellFailure.usage("cluster:" + name + " needs one of the subcommands "
                     + String.join(", ", members.keySet()) + (word.isEmpty() ? "" : ", not \"" + word + "\""));
