@@ -30,6 +30,12 @@ public final class PinErrors {
     /** A block matches its CID, but its codec cannot decode it. */
     public static final String MALFORMED_BLOCK = "malformed block";
 
+    /** The content is larger than a pin may be. */
+    public static final String TOO_LARGE = "pin too large";
+
+    /** The pin kept failing until its deadline. The error of its last attempt follows. */
+    public static final String DEADLINE_PASSED = "pin deadline passed";
+
     private static final Pattern CODEC_CODE = Pattern.compile(UNKNOWN_CODEC + " 0x([0-9a-f]{1,15})\\b");
 
     /** How Kubo reports an unknown codec. */
@@ -65,6 +71,9 @@ public final class PinErrors {
         if (codec.lookingAt()) {
             return CodecRegistry.find(Long.parseLong(codec.group(1), 16)).isEmpty();
         }
-        return error.startsWith(UNKNOWN_CODEC) || error.startsWith(MALFORMED_BLOCK);
+        return error.startsWith(UNKNOWN_CODEC)
+                || error.startsWith(MALFORMED_BLOCK)
+                || error.startsWith(TOO_LARGE)
+                || error.startsWith(DEADLINE_PASSED);
     }
 }

@@ -1,0 +1,48 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.ipfsconnector;
+
+import org.jspecify.annotations.Nullable;
+
+/** The result of {@link IpfsScrub#readStored}. */
+public final class StoredBlock {
+    /** The node has stored the block, but its bytes are unreadable or do not match its hash. */
+    public static final StoredBlock CORRUPT = new StoredBlock(null, false);
+
+    /** The node does not have the block. That is damage only while a pin needs it. */
+    public static final StoredBlock MISSING = new StoredBlock(null, true);
+
+    private final byte @Nullable [] data;
+    private final boolean missing;
+
+    private StoredBlock(byte @Nullable [] data, boolean missing) {
+        this.data = data;
+        this.missing = missing;
+    }
+
+    /** A block that matches its hash. The array is not copied, and must not be changed. */
+    public static StoredBlock intact(byte[] data) {
+        return new StoredBlock(data, false);
+    }
+
+    /** The bytes of an intact block, otherwise null. */
+    public byte @Nullable [] data() {
+        return data;
+    }
+
+    /** Whether this is {@link #MISSING}. */
+    public boolean isMissing() {
+        return missing;
+    }
+}
