@@ -41,6 +41,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.placement.AllocationFilter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +76,10 @@ public final class ClusterService {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
 
+    /** Asked before a peer gets a new copy. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    volatile List<AllocationFilter> filters = List.of();
+
     /** Registers the services and starts waiting for the components that the peer needs to become ready. */
     @Activate
     public ClusterService(
@@ -91,6 +96,7 @@ public final class ClusterService {
         PinsetWriter writer = new PinsetWriter(peer, () -> listeners);
         heartbeat = new HeartbeatModule(peer);
         placement = new PlacementModule(peer, writer);
+        placement.allocator().filterWith(() -> filters);
         pinning = new PinningModule(peer, writer, placement);
         membership = new MembershipModule(peer, heartbeat, placement, pinning::recoverSoon, this::shutDown);
         backup = new BackupModule(peer, writer, placement);

@@ -89,7 +89,7 @@ public final class PinsetService implements Pinset {
 
     private CompletionStage<Pin> pin(Pin pin, @Nullable Pin existing) {
         ClusterSettings settings = config.get().settings();
-        Pin prepared = PinRules.prepare(pin, existing, settings, now());
+        Pin prepared = allocator.validate(PinRules.prepare(pin, existing, settings, now()));
         if (prepared.type() == PinType.META || !prepared.allocations().isEmpty() || prepared.isEverywhere()) {
             return mover.write(prepared, existing);
         }
@@ -169,13 +169,9 @@ public final class PinsetService implements Pinset {
             ClusterSettings settings = config.get().settings();
             PinRules.checkWritable(settings);
             // The CID is that of an arbitrary block, so an existing pin of it is not the content that is being added.
-            Pin prepared = PinRules.prepare(pin, null, settings, now());
-            List<PeerId> peers = prepared.isEverywhere()
-                    ? allocator.everywhere()
-                    : allocator
-                            .allocate(prepared, null, Set.of(), settings)
-                            .pin()
-                            .allocations();
+            Pin prepared = allocator.validate(PinRules.prepare(pin, null, settings, now()));
+            List<PeerId> peers =
+                    prepared.isEverywhere() ? allocator.everywhere() : allocator.preview(prepared, settings);
             return CompletableFuture.completedFuture(peers);
         });
     }

@@ -17,16 +17,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.allocator.AllocationRequest;
+import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.placement.PlacementConstraint;
 
 /** The rules that decide which peers get a pin. Pure. */
 final class AllocationRules {
@@ -40,8 +43,9 @@ final class AllocationRules {
      * @param max the maximum replication factor, or -1
      * @param current the peers that hold the pin, in the order of the stored pin
      * @param preferred the peers that the user asked for
-     * @param full peers without free space; chosen only if the others are too few or the user asked for them
-     * @param metrics the candidates, each with exactly one metric for every name that the allocator needs
+     * @param bytes the size of a copy; 0 if it is unknown
+     * @param rules the pin's placement rules
+     * @param rulesChanged whether the holders were chosen under other rules, and may be replaced for a better spread
      */
     record Request(
             Cid cid,
@@ -49,8 +53,9 @@ final class AllocationRules {
             int max,
             List<PeerId> current,
             Set<PeerId> preferred,
-            Set<PeerId> full,
-            Map<PeerId, Map<String, Metric>> metrics) {}
+            long bytes,
+            PlacementConstraint rules,
+            boolean rulesChanged) {}
 
     /**
      * Returns the allowed peers that have a metric for every name, with those metrics.
@@ -76,12 +81,13 @@ final class AllocationRules {
     }
 
     /**
-     * Returns the allocations of a pin; an empty list means everywhere.
+     * Returns the allocations of a pin; an empty list means everywhere. Rules and filters take precedence over the user's
+     * preference. A full peer is chosen only if the others are too few or the user asked for it.
      *
-     * @param rank orders the peers of a request, best first
-     * @throws ClusterException NOT_ENOUGH_PEERS with the reference's text
+     * @param shortage says what the peers lack; called only for a failure
+     * @throws ClusterException NOT_ENOUGH_PEERS, starting with the reference's text
      */
-    static List<PeerId> allocate(Request request, Function<AllocationRequest, List<PeerId>> rank) {
+    static List<PeerId> allocate(Request request, Candidates peers, Allocator allocator, Supplier<String> shortage) {
         if (request.min + request.max == 0) {
             throw new ClusterException(
                     ErrorCode.INTERNAL, "bad replication factors: " + request.min + "/" + request.max);
@@ -89,65 +95,63 @@ final class AllocationRules {
         if (request.min < 0 && request.max < 0) {
             return List.of();
         }
+        List<PeerId> permitted = request.current.stream()
+                .filter(peer -> !request.rules.verdict(peer).violated())
+                .toList();
         List<PeerId> valid =
-                request.current.stream().filter(request.metrics::containsKey).toList();
+                permitted.stream().filter(peers.metrics()::containsKey).toList();
         int needed = request.min - valid.size();
         int wanted = request.max - valid.size();
-        if (wanted < 0) {
-            return List.copyOf(valid.subList(0, request.max));
-        }
-        if (needed <= 0) {
-            return request.current;
-        }
-        Map<PeerId, Map<String, Metric>> preferred = new LinkedHashMap<>();
-        Map<PeerId, Map<String, Metric>> candidates = new LinkedHashMap<>();
-        request.metrics.forEach((peer, metrics) -> {
-            if (!request.current.contains(peer)) {
-                (request.preferred.contains(peer) ? preferred : candidates).put(peer, metrics);
+        if (!request.rulesChanged) {
+            if (wanted < 0) {
+                return List.copyOf(GroupSpread.pick(request.rules, List.of(), valid, request.max));
             }
-        });
-        if (candidates.keySet().stream()
-                                .filter(peer -> !request.full.contains(peer))
-                                .count()
-                        + preferred.size()
-                >= needed) {
-            candidates.keySet().removeAll(request.full);
+            if (needed <= 0 && permitted.size() == request.current.size()) {
+                return request.current;
+            }
         }
-        int available = preferred.size() + candidates.size();
-        if (available < needed) {
-            throw notEnough(needed, wanted, available);
-        }
-        List<PeerId> ranked = rank.apply(new AllocationRequest(request.cid, preferred, candidates, valid));
+        List<PeerId> ranked = rank(request, peers, allocator, valid);
         if (ranked.size() < needed) {
-            throw notEnough(needed, wanted, ranked.size());
+            throw new ClusterException(
+                    ErrorCode.NOT_ENOUGH_PEERS,
+                    "not enough peers to allocate CID. Needed at least: " + needed + ". Wanted at most: " + wanted
+                            + ". Available candidates: " + ranked.size() + ". " + shortage.get());
         }
         List<PeerId> result = new ArrayList<>(valid);
-        result.addAll(ranked.subList(0, Math.min(wanted, ranked.size())));
+        if (request.rulesChanged) {
+            result.addAll(ranked);
+            return List.copyOf(GroupSpread.pick(request.rules, List.of(), result, request.max));
+        }
+        result.addAll(GroupSpread.pick(request.rules, valid, ranked, wanted));
         return List.copyOf(result);
     }
 
-    /**
-     * The allocations after a holder has gone: all of {@code request.current()}, and as many peers with free space as bring
-     * the pin to its maximum and its live holders to its minimum. Never fails, so the result may be below the minimum.
-     */
-    static List<PeerId> refill(Request request, Function<AllocationRequest, List<PeerId>> rank) {
-        List<PeerId> valid =
-                request.current.stream().filter(request.metrics::containsKey).toList();
-        int wanted = Math.max(request.min - valid.size(), request.max - request.current.size());
-        Map<PeerId, Map<String, Metric>> candidates = new LinkedHashMap<>(request.metrics);
-        candidates.keySet().removeIf(peer -> request.current.contains(peer) || request.full.contains(peer));
-        if (wanted <= 0 || candidates.isEmpty()) {
-            return request.current;
+    /** The peers that may get a new copy, best first. */
+    private static List<PeerId> rank(Request request, Candidates peers, Allocator allocator, List<PeerId> holders) {
+        Map<PeerId, Map<String, Metric>> preferred = new LinkedHashMap<>();
+        Map<PeerId, Map<String, Metric>> others = new LinkedHashMap<>();
+        peers.metrics().forEach((peer, metrics) -> {
+            if (!request.current.contains(peer) && refusal(request, peers, peer).isEmpty()) {
+                (request.preferred.contains(peer) ? preferred : others).put(peer, metrics);
+            }
+        });
+        long withSpace = others.keySet().stream()
+                .filter(peer -> !peers.full().contains(peer))
+                .count();
+        if (holders.size() + preferred.size() + withSpace >= request.min) {
+            others.keySet().removeAll(peers.full());
         }
-        List<PeerId> ranked = rank.apply(new AllocationRequest(request.cid, Map.of(), candidates, valid));
-        return Stream.concat(request.current.stream(), ranked.stream().limit(wanted))
-                .toList();
+        return preferred.isEmpty() && others.isEmpty()
+                ? List.of()
+                : allocator.allocate(
+                        new AllocationRequest(request.cid, preferred, others, holders), peers.metricsOf(holders));
     }
 
-    private static ClusterException notEnough(int needed, int wanted, int available) {
-        return new ClusterException(
-                ErrorCode.NOT_ENOUGH_PEERS,
-                "not enough peers to allocate CID. Needed at least: " + needed + ". Wanted at most: " + wanted
-                        + ". Available candidates: " + available + ". See logs for more info.");
+    /** Why a peer gets no new copy of the pin, as words that follow its name. */
+    static Optional<String> refusal(Request request, Candidates peers, PeerId peer) {
+        Optional<String> refusal = peers.refusal(peer, request.bytes);
+        return refusal.isPresent()
+                ? refusal
+                : Optional.ofNullable(request.rules.verdict(peer).refusal());
     }
 }

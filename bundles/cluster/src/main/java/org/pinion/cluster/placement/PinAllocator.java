@@ -15,13 +15,18 @@ package org.pinion.cluster.placement;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.heartbeat.ComponentSwaps;
 import org.pinion.cluster.heartbeat.FullPeers;
 import org.pinion.ipld.multiformats.PeerId;
@@ -30,14 +35,21 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.capacity.PeerSpaces;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.AllocationFilter;
+import org.pinion.spi.placement.Placement;
+import org.pinion.spi.placement.PlacementConstraint;
+import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.query.PeerNames;
 
 /** Chooses the peers for a pin: gathers the candidates and their metrics, and lets the allocator rank them. Any thread. */
-public final class PinAllocator {
+public final class PinAllocator implements Placement {
     /** The least time that metrics are given to arrive after a component was replaced. */
     private static final Duration MIN_SWAP_GRACE = Duration.ofSeconds(5);
 
@@ -48,13 +60,18 @@ public final class PinAllocator {
     private final AllocationEligibility eligibility;
     private final ComponentSwaps swaps;
     private final FullPeers fullPeers;
+    private final RuleLookup rules;
+    private final Part<PinSizes> sizes;
+    private final Part<PeerSpaces> spaces;
+    private final Part<PeerNames> names;
     private final DrainingPeers draining = new DrainingPeers();
+    private volatile Supplier<List<AllocationFilter>> filters = List::of;
 
     /**
      * The result of an allocation.
      *
      * @param pin the pin with its new allocations
-     * @param candidates all peers that could have been chosen
+     * @param candidates the peers that may keep a copy in place of a chosen peer
      */
     public record Allocated(Pin pin, Set<PeerId> candidates) {}
 
@@ -66,6 +83,47 @@ public final class PinAllocator {
         eligibility = new AllocationEligibility(peer);
         swaps = new ComponentSwaps(peer);
         fullPeers = new FullPeers(peer);
+        rules = new RuleLookup(peer);
+        sizes = peer.part(PinSizes.class);
+        spaces = peer.part(PeerSpaces.class);
+        names = peer.part(PeerNames.class);
+    }
+
+    /** Sets the source of the filters, which is asked at every allocation because filters come and go. */
+    public void filterWith(Supplier<List<AllocationFilter>> registered) {
+        filters = registered;
+    }
+
+    void register(Registrations services) {
+        services.add(Placement.class, this);
+    }
+
+    @Override
+    public PlacementView view() {
+        return new SnapshotPlacementView(gather(Set.of(), config.get().settings()), rules.snapshot(), allocator.get());
+    }
+
+    /**
+     * Validates the placement rules of a pin, and any allocations that it brings.
+     *
+     * @return the pin as it is to be stored
+     * @throws ClusterException BAD_REQUEST with the cause
+     */
+    public Pin validate(Pin pin) {
+        Pin valid = rules.validate(pin);
+        if (!valid.allocations().isEmpty()) {
+            PlacementConstraint constraint = rules.of(valid);
+            for (PeerId peer : valid.allocations()) {
+                PlacementConstraint.Verdict verdict = constraint.verdict(peer);
+                if (verdict.violated()) {
+                    throw new ClusterException(
+                            ErrorCode.BAD_REQUEST,
+                            "the allocations of " + pin.cid() + " break its placement rules: " + name(peer) + " "
+                                    + verdict.refusal() + "; pin it without allocations");
+                }
+            }
+        }
+        return valid;
     }
 
     /** The live members, which all receive the blocks of a pin that is allocated everywhere. */
@@ -76,37 +134,100 @@ public final class PinAllocator {
                 .toList();
     }
 
-    /** Allocates a pin. The holders of {@code existing} are kept where possible. */
+    /** Allocates a pin and reserves space for its new copies. The holders of {@code existing} are kept where possible. */
     public Allocated allocate(Pin pin, @Nullable Pin existing, Set<PeerId> avoid, ClusterSettings settings) {
-        AllocationRules.Request request =
-                request(pin, existing == null ? List.of() : existing.allocations(), avoid, settings);
+        // Only holders measure sizes, so a new pin has none, and its allocation needs no disk read.
+        long bytes = existing == null ? 0 : size(pin);
+        Allocated allocated = choose(pin, existing, bytes, gather(avoid, settings), settings);
+        PeerSpaces reservations = spaces.now();
+        if (reservations != null) {
+            for (PeerId peer : allocated.pin().allocations()) {
+                if (existing == null || existing.isRemote(peer)) {
+                    reservations.reserve(peer, pin.cid(), bytes);
+                }
+            }
+        }
+        return allocated;
+    }
+
+    /** The peers that a new pin would get now. Reserves nothing. */
+    public List<PeerId> preview(Pin pin, ClusterSettings settings) {
+        return choose(pin, null, 0, gather(Set.of(), settings), settings).pin().allocations();
+    }
+
+    private Allocated choose(Pin pin, @Nullable Pin existing, long bytes, Candidates peers, ClusterSettings settings) {
+        PlacementConstraint constraint = rules.of(pin);
+        AllocationRules.Request request = new AllocationRules.Request(
+                pin.cid(),
+                pin.options().replicationMin(),
+                pin.options().replicationMax(),
+                existing == null ? List.of() : existing.allocations(),
+                new HashSet<>(pin.options().userAllocations()),
+                bytes,
+                constraint,
+                existing != null && !RuleLookup.ownRules(pin).equals(RuleLookup.ownRules(existing)));
         try {
-            List<PeerId> peers = AllocationRules.allocate(request, allocator.get()::allocate);
-            return new Allocated(pin.withAllocations(peers), request.metrics().keySet());
+            List<PeerId> chosen =
+                    AllocationRules.allocate(request, peers, allocator.get(), () -> shortage(request, peers));
+            return new Allocated(
+                    pin.withAllocations(chosen), existing == null ? Set.of() : substitutes(request, peers));
         } catch (ClusterException e) {
             throw retryableAfterSwap(e, settings);
         }
     }
 
-    /** The allocations of a stored pin with a holder replaced, as far as other peers have free space. */
-    List<PeerId> replacing(Pin stored, PeerId holder) {
-        List<PeerId> others = stored.allocations().stream()
-                .filter(peer -> !peer.equals(holder))
-                .toList();
-        return AllocationRules.refill(
-                request(stored, others, Set.of(holder), config.get().settings()), allocator.get()::allocate);
+    /** A holder that was dropped for the sake of a rule must not come back because its copy is complete. */
+    private static Set<PeerId> substitutes(AllocationRules.Request request, Candidates peers) {
+        Set<PeerId> substitutes = new HashSet<>(peers.metrics().keySet());
+        substitutes.removeIf(peer -> {
+            PlacementConstraint.Verdict verdict = request.rules().verdict(peer);
+            return verdict.violated()
+                    || (request.rulesChanged() && !verdict.group().isEmpty());
+        });
+        return substitutes;
     }
 
-    private AllocationRules.Request request(
-            Pin pin, List<PeerId> current, Set<PeerId> avoid, ClusterSettings settings) {
-        return new AllocationRules.Request(
-                pin.cid(),
-                pin.options().replicationMin(),
-                pin.options().replicationMax(),
-                current,
-                new HashSet<>(pin.options().userAllocations()),
-                fullPeers.full(),
-                candidates(avoid, settings));
+    private long size(Pin pin) {
+        PinSizes known = sizes.now();
+        return known == null ? 0 : known.size(pin.cid()).orElse(0);
+    }
+
+    private String shortage(AllocationRules.Request request, Candidates peers) {
+        PeerNames directory = names.now();
+        Set<PeerId> members = new TreeSet<>(directory == null ? everywhere() : directory.members());
+        members.addAll(peers.metrics().keySet());
+        Map<PeerId, String> reasons = new LinkedHashMap<>();
+        for (PeerId peer : members) {
+            boolean counted = request.current().contains(peer)
+                    && peers.metrics().containsKey(peer)
+                    && !request.rules().verdict(peer).violated();
+            if (!counted) {
+                AllocationRules.refusal(request, peers, peer).ifPresent(reason -> reasons.put(peer, reason));
+            }
+        }
+        return PeerShortage.describe(reasons, this::name);
+    }
+
+    private String name(PeerId peer) {
+        PeerNames directory = names.now();
+        return directory == null ? peer.toString() : directory.name(peer);
+    }
+
+    /** The allocations of a stored pin with a holder replaced, as far as other peers have free space. */
+    List<PeerId> replacing(Pin stored, PeerId holder) {
+        List<PeerId> others = new ArrayList<>(stored.allocations());
+        others.remove(holder);
+        PlacementView view = view();
+        int live = (int) others.stream().filter(view.candidates()::contains).count();
+        int wanted = Math.max(
+                stored.options().replicationMin() - live, stored.options().replicationMax() - others.size());
+        others.addAll(view.choose(stored, List.copyOf(others), Set.of(holder), wanted, size(stored)));
+        return others;
+    }
+
+    private Candidates gather(Set<PeerId> avoid, ClusterSettings settings) {
+        return new Candidates(
+                candidates(avoid, settings), fullPeers.full(), filters, peer -> exclusion(peer, settings));
     }
 
     /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */
@@ -114,14 +235,48 @@ public final class PinAllocator {
         Monitor monitor = this.monitor.get();
         Predicate<PeerId> eligible = eligibility.filter(settings);
         Instant now = executors.clock().instant();
-        // The informers' metrics of a dead peer can outlive its ping.
-        Predicate<PeerId> dead = peer -> monitor.latest("ping", peer)
-                .filter(ping -> ping.isDiscardable(now))
-                .isPresent();
         return AllocationRules.withAllMetrics(
                 allocator.get().metrics(),
                 monitor::latest,
-                peer -> !avoid.contains(peer) && !draining.contains(peer) && eligible.test(peer) && !dead.test(peer));
+                peer -> !avoid.contains(peer)
+                        && !draining.contains(peer)
+                        && eligible.test(peer)
+                        && !isDead(monitor, peer, now));
+    }
+
+    /** The informers' metrics of a dead peer can outlive its ping. */
+    private static boolean isDead(Monitor monitor, PeerId peer, Instant now) {
+        return monitor.latest("ping", peer)
+                .filter(ping -> ping.isDiscardable(now))
+                .isPresent();
+    }
+
+    /** Why a peer is no candidate, as words that follow its name. */
+    private String exclusion(PeerId peer, ClusterSettings settings) {
+        Monitor monitor = this.monitor.get();
+        Instant now = executors.clock().instant();
+        if (isDead(monitor, peer, now)) {
+            return "is offline";
+        }
+        if (!eligibility.members().test(peer)) {
+            return "is not a member of this cluster";
+        }
+        if (!eligibility.filter(settings).test(peer)) {
+            return settings.pinOnly() == ClusterSettings.PinOnly.TRUSTED
+                    ? "is not trusted, and pin_only_on_trusted_peers is set"
+                    : "is trusted, and pin_only_on_untrusted_peers is set";
+        }
+        List<String> missing = allocator.get().metrics().stream()
+                .filter(name -> monitor.latest(name, peer)
+                        .filter(metric -> !metric.isDiscardable(now))
+                        .isEmpty())
+                .toList();
+        if (missing.isEmpty()) {
+            return "takes no pins at the moment";
+        }
+        return monitor.latest("ping", peer).isEmpty()
+                ? "has not been heard from"
+                : "has no valid metric " + String.join(" or ", missing) + ", which the allocator needs";
     }
 
     /**

@@ -44,6 +44,7 @@ public final class PlacementModule {
     }
 
     public void register(Registrations services) {
+        allocator.register(services);
         services.add(ReplicaCheck.class, mover.survey());
         services.add(PinsetListener.class, mover.writes());
         services.add(PinsetListener.class, allocator.draining());

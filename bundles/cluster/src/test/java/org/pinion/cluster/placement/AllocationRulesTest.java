@@ -29,6 +29,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
+import org.pinion.spi.placement.PlacementConstraint;
 
 class AllocationRulesTest {
     /** Peers 1 to 5; the higher the number, the more space. */
@@ -79,7 +80,7 @@ class AllocationRulesTest {
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_ENOUGH_PEERS))
                 .hasMessage("not enough peers to allocate CID. Needed at least: 4. Wanted at most: 5. "
-                        + "Available candidates: 3. See logs for more info.");
+                        + "Available candidates: 3. What they lack.");
     }
 
     @Test
@@ -99,8 +100,9 @@ class AllocationRulesTest {
         Arrays.stream(available)
                 .forEach(number -> metrics.put(peer(number), Map.of("freespace", metric("freespace", number))));
         AllocationRules.Request request =
-                new AllocationRules.Request(cid(1), min, max, current, preferred, Set.of(), metrics);
-        return AllocationRules.allocate(request, new Fakes.ByWeight()::allocate);
+                new AllocationRules.Request(cid(1), min, max, current, preferred, 0, PlacementConstraint.NONE, false);
+        Candidates candidates = new Candidates(metrics, Set.of(), List::of, peer -> "is offline");
+        return AllocationRules.allocate(request, candidates, new Fakes.ByWeight(), () -> "What they lack.");
     }
 
     private static Metric metric(String name, int number) {

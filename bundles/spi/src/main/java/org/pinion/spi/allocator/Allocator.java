@@ -14,8 +14,10 @@
 package org.pinion.spi.allocator;
 
 import java.util.List;
+import java.util.Map;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Metric;
 
 /** Ranks peers for a pin. Pure: no I/O, never blocks, any thread. */
 @ConsumerType
@@ -25,4 +27,13 @@ public interface Allocator {
 
     /** The peers of the request, best first: the preferred ones before the others. */
     List<PeerId> allocate(AllocationRequest request);
+
+    /**
+     * Like {@link #allocate(AllocationRequest)}, for an allocator that counts existing copies towards their groups.
+     *
+     * @param holders the metrics of the request's current peers, as far as they are known
+     */
+    default List<PeerId> allocate(AllocationRequest request, Map<PeerId, Map<String, Metric>> holders) {
+        return allocate(request);
+    }
 }

@@ -13,7 +13,7 @@
  */
 /** Ranks peers for a pin. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.spi.allocator;
 

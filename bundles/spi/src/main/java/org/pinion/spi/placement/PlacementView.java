@@ -32,7 +32,10 @@ public interface PlacementView {
     /** Why a peer gets no new copy of that many bytes of any pin; empty if it is a candidate that no filter refuses. */
     Optional<String> refusal(PeerId peer, long bytes);
 
-    /** Whether the pin's placement rules permit a copy on the peer. True for a peer whose tags are unknown and not needed. */
+    /**
+     * Whether the pin's placement rules permit the copy that a peer holds. False only for a known violation, so true while the
+     * peer's tags are unknown. {@link #permitsMove} and {@link #choose} take no such peer if the rules need its tags.
+     */
     boolean permits(Pin pin, PeerId peer);
 
     /** Whether the pin's rules permit a copy on the target, and replacing the source by it leaves the copies as well spread. */

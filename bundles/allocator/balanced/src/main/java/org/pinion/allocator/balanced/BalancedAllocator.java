@@ -30,7 +30,8 @@ import org.pinion.spi.config.SectionValues;
 
 /**
  * Splits peers into groups by the values of the first metric, each group by the second, and so on, and then takes one
- * peer of each group in turn, the heaviest groups first. Peers without free space come behind all that have some.
+ * peer of each group in turn, the heaviest groups first. Holders and preferred peers have had their group's turn.
+ * Peers without free space come behind all that have some.
  */
 @Component(
         service = Allocator.class,
@@ -61,18 +62,24 @@ public final class BalancedAllocator implements Allocator {
 
     @Override
     public List<PeerId> allocate(AllocationRequest request) {
+        return allocate(request, Map.of());
+    }
+
+    @Override
+    public List<PeerId> allocate(AllocationRequest request, Map<PeerId, Map<String, Metric>> holders) {
         List<String> names = allocateBy;
-        List<PeerId> order = new ArrayList<>(
-                request.preferred().size() + request.candidates().size());
-        order.addAll(ranked(request.cid(), request.preferred(), names));
-        order.addAll(ranked(request.cid(), request.candidates(), names));
+        List<Map<String, Metric>> placed = new ArrayList<>(holders.values());
+        List<PeerId> order = ranked(request.cid(), request.preferred(), placed, names);
+        placed.addAll(request.preferred().values());
+        order.addAll(ranked(request.cid(), request.candidates(), placed, names));
         return order;
     }
 
     /** Full peers come last: their groups must not get them a turn that others have room for. */
-    private static List<PeerId> ranked(Cid cid, Map<PeerId, Map<String, Metric>> peers, List<String> names) {
+    private static List<PeerId> ranked(
+            Cid cid, Map<PeerId, Map<String, Metric>> peers, List<Map<String, Metric>> placed, List<String> names) {
         List<PeerId> order = new ArrayList<>(peers.size());
-        Partitions.order(cid, peers, names, order);
+        Partitions.order(cid, peers, placed, names, order);
         order.sort(Comparator.comparing(peer -> isFull(peers.getOrDefault(peer, Map.of()))));
         return order;
     }

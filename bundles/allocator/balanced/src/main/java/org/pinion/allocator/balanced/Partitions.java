@@ -29,25 +29,38 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 
 /**
- * The peers of one level, split by the value of one metric, with a cursor that goes round. Built for one allocation,
+ * The peers of one level, split by the value of one metric, which take turns. Built for one allocation,
  * one thread.
  */
 final class Partitions {
+    private static final int EXHAUSTED = Integer.MAX_VALUE;
+
     private final List<Partition> partitions;
-    private int cursor;
+    /** The copies that each partition has so far. */
+    private final int[] copies;
 
     private Partitions(List<Partition> partitions) {
         this.partitions = partitions;
+        copies = partitions.stream().mapToInt(Partition::placed).toArray();
     }
 
-    /** Adds the peers of {@code metrics} to {@code order}, best first; peers without all the metrics are left out. */
-    static void order(Cid cid, Map<PeerId, Map<String, Metric>> metrics, List<String> names, List<PeerId> order) {
+    /**
+     * Adds the peers of {@code metrics} to {@code order}, best first; peers without all the metrics are left out.
+     *
+     * @param placed the metrics of the peers that have or get a copy anyway
+     */
+    static void order(
+            Cid cid,
+            Map<PeerId, Map<String, Metric>> metrics,
+            List<Map<String, Metric>> placed,
+            List<String> names,
+            List<PeerId> order) {
         List<PeerId> complete = metrics.entrySet().stream()
                 .filter(peer -> peer.getValue().keySet().containsAll(names))
                 .map(Map.Entry::getKey)
                 .sorted(spread(cid))
                 .toList();
-        Partitions root = of(complete, metrics, names);
+        Partitions root = of(complete, metrics, placed, names);
         PeerId next = root.take();
         while (next != null) {
             order.add(next);
@@ -69,7 +82,10 @@ final class Partitions {
     }
 
     private static Partitions of(
-            Collection<PeerId> peers, Map<PeerId, Map<String, Metric>> metrics, List<String> names) {
+            Collection<PeerId> peers,
+            Map<PeerId, Map<String, Metric>> metrics,
+            List<Map<String, Metric>> placed,
+            List<String> names) {
         String name = names.get(0);
         List<String> deeper = names.subList(1, names.size());
         Map<String, Group> groups = new LinkedHashMap<>();
@@ -80,9 +96,15 @@ final class Partitions {
         }
         List<Partition> partitions = new ArrayList<>(groups.size());
         for (Group group : groups.values()) {
-            @Nullable Partitions sub = deeper.isEmpty() ? null : of(group.peers, metrics, deeper);
+            List<Map<String, Metric>> within = placed.isEmpty()
+                    ? placed
+                    : placed.stream()
+                            .filter(peer -> group.includes(peer.get(name)))
+                            .toList();
+            @Nullable Partitions sub = deeper.isEmpty() ? null : of(group.peers, metrics, within, deeper);
             long aggregate = sub == null ? group.weight : group.weight + sub.aggregate();
-            partitions.add(new Partition(group.value, group.weight, aggregate, new ArrayDeque<>(group.peers), sub));
+            partitions.add(new Partition(
+                    group.value, group.weight, aggregate, within.size(), new ArrayDeque<>(group.peers), sub));
         }
         partitions.sort(Partition.HEAVIEST_FIRST);
         return new Partitions(partitions);
@@ -100,16 +122,25 @@ final class Partitions {
         return partitions.stream().mapToLong(Partition::aggregate).sum();
     }
 
-    /** One peer of the partition under the cursor, which goes on to the next; null when a whole turn found none. */
+    /** One peer of the heaviest of the partitions with the fewest copies; null when none is left. */
     private @Nullable PeerId take() {
-        for (int tried = 0; tried < partitions.size(); tried++) {
-            PeerId peer = partitions.get(cursor).take();
-            cursor = (cursor + 1) % partitions.size();
+        while (true) {
+            int best = 0;
+            for (int i = 1; i < copies.length; i++) {
+                if (copies[i] < copies[best]) {
+                    best = i;
+                }
+            }
+            if (copies.length == 0 || copies[best] == EXHAUSTED) {
+                return null;
+            }
+            PeerId peer = partitions.get(best).take();
             if (peer != null) {
+                copies[best]++;
                 return peer;
             }
+            copies[best] = EXHAUSTED;
         }
-        return null;
     }
 
     private static final class Group {
@@ -119,6 +150,10 @@ final class Partitions {
 
         Group(String value) {
             this.value = value;
+        }
+
+        boolean includes(@Nullable Metric metric) {
+            return metric != null && metric.partitionable() && metric.value().equals(value);
         }
 
         void add(PeerId peer, long itsWeight) {
@@ -131,6 +166,7 @@ final class Partitions {
             String value,
             long weight,
             long aggregate,
+            int placed,
             Queue<PeerId> peers,
             @Nullable Partitions sub) {
         static final Comparator<Partition> HEAVIEST_FIRST = Comparator.comparingLong(Partition::weight)

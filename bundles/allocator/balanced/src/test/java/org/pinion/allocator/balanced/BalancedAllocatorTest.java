@@ -90,6 +90,22 @@ class BalancedAllocatorTest {
     }
 
     @Test
+    void preferredPeersAndHoldersCountTowardsTheirGroups() {
+        tagged(1, "region", "eu").tag("az", "a").free(100);
+        tagged(2, "region", "eu").tag("az", "a").free(500);
+        tagged(3, "region", "eu").tag("az", "b").free(50);
+        tagged(4, "region", "us").tag("az", "c").free(10);
+        String[] by = {"tag:region", "tag:az", "freespace"};
+
+        assertThat(allocate(Set.of(1), by)).containsExactly(1, 4, 3, 2);
+
+        Map<PeerId, Map<String, Metric>> holders = Map.of(id(1), peers.remove(id(1)));
+        AllocationRequest request = new AllocationRequest(cid("content"), Map.of(), peers, List.of(id(1)));
+        assertThat(new BalancedAllocator(Map.of("allocate.by", by)).allocate(request, holders))
+                .containsExactly(id(4), id(3), id(2));
+    }
+
+    @Test
     void nestedTagsTakeTurnsOnEveryLevel() {
         tagged(1, "region", "eu").tag("az", "a").free(10);
         tagged(2, "region", "eu").tag("az", "a").free(20);
