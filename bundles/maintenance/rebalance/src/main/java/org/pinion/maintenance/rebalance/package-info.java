@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Plans moves that fill the peers in proportion to their capacity. */
+/** The rebalance component and its endpoints. Package {@code plan} decides what moves, and {@code run} carries it out. */
 @NullMarked
 package org.pinion.maintenance.rebalance;
 

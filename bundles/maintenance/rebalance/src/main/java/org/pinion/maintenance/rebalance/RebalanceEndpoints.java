@@ -1,0 +1,134 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.rebalance;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.pinion.maintenance.rebalance.plan.RebalancePlanner;
+import org.pinion.maintenance.rebalance.run.RebalanceService;
+import org.pinion.maintenance.rebalance.run.RebalanceStatus;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+
+/** The routes under {@code /rebalance} and their commands. */
+final class RebalanceEndpoints implements AutoCloseable {
+    /** Each waiting client occupies one of the HTTP server's workers. */
+    private static final int MAX_WATCHES = 16;
+
+    private static final Parameter LISTED_MOVES = Parameter.query(
+            "moves",
+            ApiSchema.INTEGER.with("default", 10).with("minimum", 0).with("maximum", RebalancePlanner.MAX_LISTED_MOVES),
+            "How many of the largest moves a plan lists");
+
+    private final RebalanceService service;
+    private final RebalanceDocuments documents;
+    private final Semaphore watches = new Semaphore(MAX_WATCHES);
+    private final CountDownLatch shutdown = new CountDownLatch(1);
+
+    RebalanceEndpoints(RebalanceService service, RebalanceDocuments documents) {
+        this.service = service;
+        this.documents = documents;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.post("StartRebalance", "/rebalance", "Moves copies until the peers are equally full")
+                        .tag("maintenance")
+                        .parameters(
+                                Parameter.query("plan", ApiSchema.BOOLEAN, "Shows the plan and moves nothing"),
+                                Parameter.query(
+                                        "wait", ApiSchema.BOOLEAN, "Shows the progress until the rebalance ends"),
+                                LISTED_MOVES)
+                        .response(Payload.lines(ApiSchema.oneOf(RebalanceDocuments.STATUS, RebalanceDocuments.PLAN)))
+                        .command(command("rebalance"))
+                        .json(this::start),
+                Endpoint.get("RebalancePlan", "/rebalance/plan", "Shows what a rebalance would move")
+                        .tag("maintenance")
+                        .permission(Permission.READ)
+                        .parameters(LISTED_MOVES)
+                        .response(Payload.json(RebalanceDocuments.PLAN))
+                        .json(this::plan),
+                Endpoint.get("RebalanceStatus", "/rebalance", "Shows the state and progress of the latest rebalance")
+                        .tag("maintenance")
+                        .permission(Permission.READ)
+                        .response(Payload.json(RebalanceDocuments.STATUS))
+                        .command(command("rebalance status"))
+                        .json(call -> documents.status(service.status())),
+                Endpoint.get(
+                                "WaitForRebalance",
+                                "/rebalance/wait",
+                                "Waits for the rebalance, and fails unless it ends as done")
+                        .tag("maintenance")
+                        .permission(Permission.READ)
+                        .response(Payload.lines(RebalanceDocuments.STATUS))
+                        .command(command("rebalance wait"))
+                        .json(call -> watch(service::status)),
+                Endpoint.delete("StopRebalance", "/rebalance", "Stops the rebalance; moves in flight are completed")
+                        .tag("maintenance")
+                        .response(Payload.json(RebalanceDocuments.STATUS))
+                        .command(command("rebalance stop"))
+                        .json(call -> documents.status(service.stop())));
+    }
+
+    private static EndpointCommand command(String words) {
+        return EndpointCommand.of(words).shownAs("{message}");
+    }
+
+    private Object start(EndpointCall call) {
+        if (call.flag("plan") && call.flag("wait")) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, "plan moves nothing, so there is nothing to wait for; use one of them");
+        }
+        if (call.flag("plan")) {
+            return List.of(plan(call));
+        }
+        return call.flag("wait") ? watch(service::start) : List.of(documents.status(service.start()));
+    }
+
+    private Map<String, Object> plan(EndpointCall call) {
+        return documents.plan(service.preview(), (int) call.integer("moves"));
+    }
+
+    private Cursor<Map<String, Object>> watch(Supplier<RebalanceStatus> first) {
+        if (!watches.tryAcquire()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    MAX_WATCHES
+                            + " clients wait for the rebalance at this peer, which is the limit; use `rebalance status`");
+        }
+        try {
+            return new RebalanceWatch(service, first.get(), shutdown, watches::release).map(documents::status);
+        } catch (RuntimeException e) {
+            watches.release();
+            throw e;
+        }
+    }
+
+    /** Ends the responses that wait. */
+    @Override
+    public void close() {
+        shutdown.countDown();
+    }
+}

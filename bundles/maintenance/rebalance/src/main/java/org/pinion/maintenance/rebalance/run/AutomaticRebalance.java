@@ -1,0 +1,90 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.rebalance.run;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.rebalance.plan.RebalancePlan;
+import org.pinion.spi.capacity.PeerSpace;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.placement.ReplicaController;
+
+/** Requests a rebalance when a peer is beyond the threshold and a plan would help. For the coordinator's worker. */
+final class AutomaticRebalance {
+    private final RebalanceParts parts;
+    private final ClusterPlanner planner;
+    private final RebalanceRecords records;
+    private final Executors executors;
+    private long checkedNanos;
+    private List<Object> checkedCluster = List.of();
+
+    AutomaticRebalance(RebalanceParts parts, ClusterPlanner planner, RebalanceRecords records, Executors executors) {
+        this.parts = parts;
+        this.planner = planner;
+        this.records = records;
+        this.executors = executors;
+        checkedNanos = executors.nanoTime();
+    }
+
+    /** Checks if a check is due, and returns the time until the next one. */
+    Duration check(RebalanceSettings settings, BooleanSupplier cancelled) {
+        Duration left = settings.checkInterval().minusNanos(executors.nanoTime() - checkedNanos);
+        if (left.compareTo(Duration.ZERO) > 0) {
+            return left;
+        }
+        checkedNanos = executors.nanoTime();
+        if (parts.isControlling() && isQuiet(parts.controller().get())) {
+            Map<PeerId, PeerSpace> present = planner.presentPeers();
+            List<Object> cluster = fingerprint(settings, present);
+            if (!cluster.equals(checkedCluster)) {
+                RebalancePlan plan = planner.plan(cancelled);
+                if (!plan.pins().lacksSizes()) {
+                    if (plan.work().moves() > 0 && plan.deviationBefore() > settings.threshold()) {
+                        requestUnlessActive(present.keySet());
+                    }
+                    checkedCluster = cluster;
+                }
+            }
+        }
+        return settings.checkInterval();
+    }
+
+    /** Starts the interval anew, so that a rebalance does not follow another one, or a stop, at once. */
+    void postpone() {
+        checkedNanos = executors.nanoTime();
+    }
+
+    private void requestUnlessActive(Set<PeerId> present) {
+        if (!records.read().state().isActive()) {
+            records.request(executors.clock().instant(), true, present);
+        }
+    }
+
+    private static boolean isQuiet(ReplicaController controller) {
+        return controller.holdReason().isEmpty() && controller.movesInFlight() == 0;
+    }
+
+    /** The pin set is read only if this has changed. Fill is rounded, because free space is never quite still. */
+    private List<Object> fingerprint(RebalanceSettings settings, Map<PeerId, PeerSpace> present) {
+        Map<PeerId, Long> percent = new HashMap<>();
+        present.forEach((peer, space) ->
+                percent.put(peer, Math.round(100 * (double) space.used() / (double) Math.max(1, space.capacity()))));
+        return List.of(settings, parts.state().get().size(), percent);
+    }
+}

@@ -1,0 +1,132 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.rebalance.run;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.rebalance.plan.Participants;
+import org.pinion.maintenance.rebalance.plan.PlanInput;
+import org.pinion.maintenance.rebalance.plan.RebalancePlan;
+import org.pinion.maintenance.rebalance.plan.RebalancePlanner;
+import org.pinion.maintenance.rebalance.plan.SizedPin;
+import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.PeerSpace;
+import org.pinion.spi.capacity.PeerSpaces;
+import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.query.PeerNames;
+
+/** Gives the planner this peer's view of the cluster. Any thread; blocks on the disk. */
+final class ClusterPlanner {
+    private final RebalanceParts parts;
+    private final Supplier<RebalanceSettings> settings;
+
+    ClusterPlanner(RebalanceParts parts, Supplier<RebalanceSettings> settings) {
+        this.parts = parts;
+        this.settings = settings;
+    }
+
+    /** A plan for the cluster as it is. */
+    RebalancePlan plan(BooleanSupplier cancelled) {
+        return plan(Set.of(), Set.of(), cancelled);
+    }
+
+    /**
+     * A plan that avoids what has failed.
+     *
+     * @param cancelled asked for each pin; when it is true, planning ends with a {@link CancellationException}
+     */
+    RebalancePlan plan(Set<Cid> failedPins, Set<PeerId> failingTargets, BooleanSupplier cancelled) {
+        RebalanceSettings current = settings.get();
+        PlacementView view = parts.placement().get().view();
+        PeerSpaces spaces = parts.spaces().get();
+        List<Participants.Report> reports = stayingPeers().stream()
+                .map(peer -> new Participants.Report(
+                        peer,
+                        // A full peer may be no candidate, and has to give. Any other is not meant to hold pins.
+                        spaces.of(peer)
+                                .filter(space -> space.available() == 0
+                                        || view.candidates().contains(peer))
+                                .orElse(null),
+                        failingTargets.contains(peer)
+                                ? "failed to fetch several copies in a row"
+                                : view.refusal(peer, 0).orElse("")))
+                .toList();
+        Participants participants = new Participants(reports, current.maxCapacityRatio());
+        return RebalancePlanner.plan(
+                new PlanInput(participants, view, failedPins, current.tolerance()),
+                () -> openPins().filter(pin -> {
+                    if (cancelled.getAsBoolean()) {
+                        throw new CancellationException("the plan is no longer needed");
+                    }
+                    return true;
+                }));
+    }
+
+    private Cursor<SizedPin> openPins() {
+        Cursor<Pin> pins = parts.state().get().list(null);
+        try {
+            return SizedPin.merge(pins, parts.sizes().get().list());
+        } catch (RuntimeException e) {
+            pins.close();
+            throw e;
+        }
+    }
+
+    /** The pins behind a CID. A rebalance can take days, so it opens a cursor for each batch and holds none in between. */
+    Cursor<SizedPin> pinsAfter(@Nullable Cid after) {
+        PinSizes sizes = parts.sizes().get();
+        return parts.state()
+                .get()
+                .list(after)
+                .map(pin -> new SizedPin(pin, sizes.size(pin.cid()).orElse(SizedPin.UNKNOWN)));
+    }
+
+    private List<PeerId> stayingPeers() {
+        PeerNames names = parts.names().get();
+        return names.members().stream()
+                .filter(peer -> names.isAlive(peer) && !parts.isLeaving(peer))
+                .toList();
+    }
+
+    /** The members that are offline and not leaving. */
+    List<PeerId> offlinePeers() {
+        PeerNames names = parts.names().get();
+        return names.members().stream()
+                .filter(peer -> !names.isAlive(peer) && !parts.isLeaving(peer))
+                .toList();
+    }
+
+    /** The peers that stay in the cluster and whose metrics are all known, with their storage. */
+    Map<PeerId, PeerSpace> presentPeers() {
+        Set<PeerId> candidates = Set.copyOf(parts.placement().get().view().candidates());
+        PeerSpaces spaces = parts.spaces().get();
+        Map<PeerId, PeerSpace> present = new TreeMap<>();
+        for (PeerId peer : stayingPeers()) {
+            if (candidates.contains(peer)) {
+                spaces.of(peer).ifPresent(space -> present.put(peer, space));
+            }
+        }
+        return present;
+    }
+}

@@ -1,0 +1,220 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.rebalance.run;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.rebalance.plan.MoveGenerator;
+import org.pinion.maintenance.rebalance.plan.RebalancePlan;
+import org.pinion.maintenance.rebalance.plan.SizedPin;
+import org.pinion.maintenance.rebalance.run.RebalanceStatus.State;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.placement.ReplicaController;
+
+/**
+ * One rebalance on the controlling peer. It plans, feeds the moves to the queue, and plans again when they have ended; it is
+ * over when a plan is empty. Plans are not stored: after a restart, the pin set shows what is left to do.
+ *
+ * <p>{@link #step} is called by one worker at a time; the other methods by any thread.
+ */
+final class RebalanceRun {
+    /** How long a plan waits for missing peers and for other moves, either of which would distort it. */
+    static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(10);
+
+    /** How long the controller may deny having any move before those in flight are taken as lost. */
+    static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Bounds a rebalance that cannot catch up with new pins. */
+    private static final int MAX_ROUNDS = 5;
+
+    private static final int MAX_PINS_PER_BATCH = 20_000;
+
+    private final RebalanceParts parts;
+    private final ClusterPlanner planner;
+    private final LongSupplier nanoTime;
+    private final MoveQueue queue;
+    private final Set<PeerId> expectedPeers;
+    private volatile RebalanceStatus status;
+    private volatile boolean cancelled;
+
+    private Set<PeerId> plannedPeers = Set.of();
+    private Set<PeerId> plannedFailingTargets = Set.of();
+    private @Nullable MoveGenerator generator;
+    private @Nullable Cid position;
+    private int rounds;
+    private long lastSettledNanos;
+    private long lastConfirmedNanos;
+
+    RebalanceRun(
+            RebalanceParts parts,
+            ClusterPlanner planner,
+            LongSupplier nanoTime,
+            RebalanceStatus recorded,
+            List<PeerId> expectedPeers) {
+        this.parts = parts;
+        this.planner = planner;
+        this.nanoTime = nanoTime;
+        this.expectedPeers = new TreeSet<>(expectedPeers);
+        queue = new MoveQueue(recorded.progress());
+        status = recorded.with(State.RUNNING, "planning");
+        lastSettledNanos = nanoTime.getAsLong();
+    }
+
+    RebalanceStatus status() {
+        return status.with(queue.progress());
+    }
+
+    MoveQueue queue() {
+        return queue;
+    }
+
+    /** Hands out no more moves, and ends a scan that is under way. */
+    void cancel() {
+        cancelled = true;
+    }
+
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    /** Does what can be done now. It may read the whole pin set. */
+    void step() {
+        if (!status.state().isActive()) {
+            return;
+        }
+        try {
+            ReplicaController controller = parts.controller().get();
+            forgetLostMoves(controller);
+            Optional<String> hold = controller.holdReason();
+            if (hold.isPresent()) {
+                lastSettledNanos = nanoTime.getAsLong();
+                status = status.with(State.HELD, "the replica controller takes no moves: " + hold.get());
+            } else {
+                advance(controller);
+            }
+        } catch (ClusterException e) {
+            status = status.with(State.HELD, e.getMessage());
+        }
+    }
+
+    /** A controller that is replaced, or loses and regains control, never reports the moves that it had. */
+    private void forgetLostMoves(ReplicaController controller) {
+        if (queue.inFlight() == 0 || controller.movesInFlight() > 0) {
+            lastConfirmedNanos = nanoTime.getAsLong();
+        } else if (nanoTime.getAsLong() - lastConfirmedNanos > REPORT_TIMEOUT.toNanos()) {
+            queue.forgetInFlight();
+        }
+    }
+
+    private void advance(ReplicaController controller) {
+        Set<PeerId> present = planner.presentPeers().keySet();
+        if (!present.equals(plannedPeers)) {
+            queue.forgetFailures();
+            rounds = 0;
+            dropPlan();
+        } else if (!queue.failingTargets().equals(plannedFailingTargets)) {
+            dropPlan();
+        }
+        if (generator == null && queue.waiting() == 0 && queue.inFlight() == 0) {
+            Optional<String> unsettled = unsettled(controller, present);
+            if (unsettled.isPresent() && nanoTime.getAsLong() - lastSettledNanos < SETTLE_TIMEOUT.toNanos()) {
+                status = status.with(State.HELD, unsettled.get());
+                return;
+            }
+            plan(present);
+        }
+        lastSettledNanos = nanoTime.getAsLong();
+        if (status.state().isActive()) {
+            status = status.with(State.RUNNING, "");
+            while (generator != null && queue.waiting() < MoveQueue.BATCH / 2 && !cancelled) {
+                deriveBatch(generator);
+            }
+            if (queue.waiting() > 0) {
+                controller.wake();
+            }
+        }
+    }
+
+    private void dropPlan() {
+        generator = null;
+        queue.dropWaiting();
+    }
+
+    private Optional<String> unsettled(ReplicaController controller, Set<PeerId> present) {
+        String limit = "waiting up to " + SETTLE_TIMEOUT.toMinutes() + " minutes for ";
+        List<String> missing = expectedPeers.stream()
+                .filter(peer -> !present.contains(peer) && !controller.isLeaving(peer))
+                .map(parts::name)
+                .toList();
+        if (!missing.isEmpty()) {
+            return Optional.of(limit + "the metrics of " + String.join(", ", missing));
+        }
+        return controller.movesInFlight() > 0 ? Optional.of(limit + "other moves to end") : Optional.empty();
+    }
+
+    private void plan(Set<PeerId> present) {
+        status = status.with(State.RUNNING, "planning");
+        Set<PeerId> failingTargets = queue.failingTargets();
+        RebalancePlan plan = planner.plan(queue.failedPins(), failingTargets, this::isCancelled);
+        List<PeerId> offline = planner.offlinePeers();
+        plannedPeers = present;
+        plannedFailingTargets = failingTargets;
+        expectedPeers.clear();
+        expectedPeers.addAll(present);
+        queue.planned(plan.work());
+        if (plan.work().moves() == 0) {
+            end(PlanAssessment.of(plan, offline, parts::name));
+        } else if (rounds == MAX_ROUNDS) {
+            status = status.with(
+                    State.INCOMPLETE,
+                    plan.work().moves() + " moves are left after " + MAX_ROUNDS
+                            + " rounds, because moves fail or the pins and capacities keep changing");
+        } else {
+            rounds++;
+            generator = plan.generator();
+            position = null;
+        }
+    }
+
+    private void end(PlanAssessment assessment) {
+        List<String> reasons = new ArrayList<>(assessment.obstacles());
+        reasons.add(assessment.summary());
+        reasons.addAll(assessment.notes());
+        status = status.with(
+                assessment.obstacles().isEmpty() ? State.DONE : State.INCOMPLETE, String.join("; ", reasons));
+    }
+
+    private void deriveBatch(MoveGenerator moves) {
+        try (Cursor<SizedPin> pins = planner.pinsAfter(position)) {
+            for (int read = 0; read < MAX_PINS_PER_BATCH && queue.waiting() < MoveQueue.BATCH; read++) {
+                SizedPin pin = pins.next();
+                if (pin == null) {
+                    generator = null;
+                    return;
+                }
+                queue.add(moves.movesOf(pin));
+                position = pin.pin().cid();
+            }
+        }
+    }
+}
