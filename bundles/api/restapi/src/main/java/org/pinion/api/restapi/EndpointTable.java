@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCommand;
 
 /**
  * The endpoints that are served at one moment, and why others are not.
@@ -95,13 +96,17 @@ record EndpointTable(List<Endpoint> endpoints, List<String> refusals) {
                 && PathPattern.of(endpoint.path()).overlaps(PathPattern.of(path));
     }
 
-    /** A one-word command also clashes with a group of that name. */
     private static boolean sameCommand(Endpoint one, Endpoint other) {
         if (one.command().isEmpty() || other.command().isEmpty()) {
             return false;
         }
-        String mine = one.command().get().words() + " ";
-        String theirs = other.command().get().words() + " ";
-        return mine.startsWith(theirs) || theirs.startsWith(mine);
+        EndpointCommand mine = one.command().get();
+        EndpointCommand theirs = other.command().get();
+        return mine.words().equals(theirs.words()) || isAmbiguous(mine, theirs) || isAmbiguous(theirs, mine);
+    }
+
+    /** A command may also be a group, unless its argument could be taken for a subcommand. */
+    private static boolean isAmbiguous(EndpointCommand group, EndpointCommand member) {
+        return !group.arguments().isEmpty() && member.words().startsWith(group.words() + " ");
     }
 }

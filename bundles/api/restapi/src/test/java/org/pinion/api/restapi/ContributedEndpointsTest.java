@@ -183,6 +183,19 @@ class ContributedEndpointsTest {
     }
 
     @Test
+    void aCommandWithoutArgumentsMayAlsoBeAGroup() throws IOException {
+        contribute(Endpoint.get("Wave", "/waves", "")
+                .command(EndpointCommand.of("wave"))
+                .json(call -> 1));
+        contribute(Endpoint.get("WaveStatus", "/waves/status", "")
+                .command(EndpointCommand.of("wave status"))
+                .json(call -> 2));
+
+        assertThat(get("/waves/status")).isEqualTo("200 2");
+        assertThat(api.endpoints.problems()).isEmpty();
+    }
+
+    @Test
     void anEndpointCannotHideARouteOfAnotherApiOnTheSameAddress() throws IOException {
         Route page = new Route("Page", "GET", "/greetings/{path...}", Replies::empty);
         HttpApi guest = new Guest("webui", api.api.settings(), List.of(page));
