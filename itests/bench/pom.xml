@@ -41,6 +41,21 @@
       <artifactId>jackson-databind</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- a store with millions of blocks, written while the peer is stopped -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.ipfsconnector.embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.datastore.rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.datastore.rocksdb-engine</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- the messages of a crowd -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -32,11 +32,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
-import org.pinion.ipfsconnector.embedded.blockstore.EmptyDirectory;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
-import org.pinion.ipfsconnector.embedded.blockstore.MarkFilter;
-import org.pinion.ipfsconnector.embedded.gc.GarbageCollector;
-import org.pinion.ipfsconnector.embedded.gc.NotifyingGarbageRun;
+import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
+import org.pinion.ipfsconnector.embedded.gc.NodeGc;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.Peering;
@@ -53,6 +51,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchanges;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.Routings;
+import org.pinion.libp2p.api.Traffic;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.IpfsId;
@@ -134,9 +133,6 @@ public final class EmbeddedIpfs
     /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
     private static final Duration UNREACHABLE_GRACE = Duration.ofMinutes(5);
 
-    /** How long a garbage collection waits for a damaged block whose links it needs. */
-    private static final Duration GC_FETCH_TIMEOUT = Duration.ofSeconds(5);
-
     private static final int PIN_THREADS = 64;
     private static final int WAITING_PINS = 100_000;
     private static final int PUT_THREADS = 64;
@@ -157,6 +153,7 @@ public final class EmbeddedIpfs
     private final Parts parts;
     private final CurrentRepo repos;
     private final RepairScheduler repairs;
+    private final NodeGc gc;
     private volatile boolean isOpen;
     private final BlockCounts counts = new BlockCounts();
 
@@ -202,6 +199,7 @@ public final class EmbeddedIpfs
         routes = new NodeRoutingService(network.routing(), settings.announcements(), this::repoOrNull, executors);
         repairs = new RepairScheduler(this::repoOrNull, parts.of(PinTracker.class), executors);
         push = new PushService(network, verified -> store(verified, true), executors);
+        gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network, ticks), context, parts, executors);
         isOpen = true;
         network.connect(settings.neighbours());
         peering.keep(settings.peers());
@@ -211,6 +209,7 @@ public final class EmbeddedIpfs
     @Deactivate
     void close() {
         repos.close();
+        gc.close();
         repairs.close();
         pinners.close();
         putters.close();
@@ -227,7 +226,7 @@ public final class EmbeddedIpfs
         NodeRepo storage = NodeRepo.open(
                 datastore,
                 damage,
-                settings.storageMaxBytes(),
+                new StorageLimit(settings.storageMaxBytes(), executors.clock(), gc.reclaimer()),
                 settings.pinTimeout(),
                 executors,
                 network,
@@ -386,18 +385,7 @@ public final class EmbeddedIpfs
 
     @Override
     public Cursor<RepoGc.Removed> collectGarbage() {
-        return new NotifyingGarbageRun(collector(), ticks);
-    }
-
-    private GarbageCollector collector() {
-        NodeRepo current = repos.get();
-        Duration patience =
-                settings.pinTimeout().compareTo(GC_FETCH_TIMEOUT) < 0 ? settings.pinTimeout() : GC_FETCH_TIMEOUT;
-        return new GarbageCollector(
-                current.blocks(),
-                current.health(),
-                new NetworkReader(current.blocks(), network, patience)::get,
-                new GarbageCollector.Limits(executors::nanoTime, settings.gcTimeout(), MarkFilter.MAX_BITS));
+        return gc.collect(repos.get());
     }
 
     @Override
@@ -447,17 +435,7 @@ public final class EmbeddedIpfs
 
     @Override
     public void remove(Cid cid) {
-        try (GarbageCollector collector = collector()) {
-            boolean removed = collector.removeOnly(cid);
-            if (!removed && contains(cid) && !isUnstoredEmptyDirectory(cid)) {
-                throw new ClusterException(
-                        ErrorCode.BAD_REQUEST, "block " + cid + " is pinned or being added; unpin its root first");
-            }
-        }
-    }
-
-    private boolean isUnstoredEmptyDirectory(Cid cid) {
-        return EmptyDirectory.is(cid) && repos.get().blocks().entry(cid.multihash()) == null;
+        gc.remove(repos.get(), cid);
     }
 
     @Override

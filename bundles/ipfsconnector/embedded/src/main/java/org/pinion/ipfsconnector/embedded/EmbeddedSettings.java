@@ -16,6 +16,7 @@ package org.pinion.ipfsconnector.embedded;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.pinion.ipfsconnector.embedded.gc.GcSettings;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
 import org.pinion.ipfsconnector.embedded.providing.ProvideScheduler;
@@ -34,7 +35,7 @@ import org.pinion.spi.config.SectionValues;
  * @param storageMaxBytes the maximum total size of blocks
  * @param connectSwarmsDelay the time from readiness until the other peers' nodes are dialled; zero disables it
  * @param pinTimeout how long a pin may make no progress
- * @param gcTimeout how long one garbage collection may take
+ * @param gc when garbage is collected, and how long that may take
  * @param informerTriggerInterval the number of store changes after which the informers measure; 0 disables it
  * @param unpinDisable whether unpinning is forbidden
  * @param routing how the node finds content and peers
@@ -49,7 +50,7 @@ record EmbeddedSettings(
         long storageMaxBytes,
         Duration connectSwarmsDelay,
         Duration pinTimeout,
-        Duration gcTimeout,
+        GcSettings gc,
         long informerTriggerInterval,
         boolean unpinDisable,
         RoutingChoice routing,
@@ -77,7 +78,10 @@ record EmbeddedSettings(
                 ByteSize.parse(section.text("storage_max")),
                 section.duration("connect_swarms_delay"),
                 section.duration("pin_timeout"),
-                section.duration("repogc_timeout"),
+                new GcSettings(
+                        (int) section.number("storage_gc_watermark"),
+                        section.duration("repogc_timeout"),
+                        section.duration("pin_timeout")),
                 section.number("informer_trigger_interval"),
                 section.flag("unpin_disable"),
                 RoutingChoice.of(

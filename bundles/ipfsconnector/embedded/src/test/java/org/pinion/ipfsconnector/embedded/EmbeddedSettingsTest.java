@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipfsconnector.embedded.gc.GcSettings;
 import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
 import org.pinion.ipfsconnector.embedded.providing.ProvideScheduler;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
@@ -37,6 +38,7 @@ class EmbeddedSettingsTest {
                 Map.entry("bootstrap", new String[] {"/ip4/1.2.3.4/tcp/3"}),
                 Map.entry("peering", new String[] {"/ip4/1.2.3.4/tcp/4/p2p/" + PEER}),
                 Map.entry("storage.max", "1.5GiB"),
+                Map.entry("storage.gc.watermark", 70),
                 Map.entry("connect.swarms.delay", "7s"),
                 Map.entry("pin.timeout", "3m"),
                 Map.entry("repogc.timeout", "1h"),
@@ -58,7 +60,7 @@ class EmbeddedSettingsTest {
                         3L << 29,
                         Duration.ofSeconds(7),
                         Duration.ofMinutes(3),
-                        Duration.ofHours(1),
+                        new GcSettings(70, Duration.ofHours(1), Duration.ofMinutes(3)),
                         9,
                         true,
                         new RoutingChoice(

@@ -21,6 +21,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
 import org.pinion.ipfsconnector.embedded.gc.GarbageCollector;
+import org.pinion.ipfsconnector.embedded.gc.LiveBlockMarker;
 import org.pinion.ipfsconnector.embedded.pinstore.PinHealth;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipld.multiformats.Cid;
@@ -47,10 +48,11 @@ public final class TestStores {
         Function<Cid, byte[]> nobody = cid -> {
             throw new ClusterException(ErrorCode.TIMEOUT, "nobody has " + cid);
         };
-        GarbageCollector.Limits limits = new GarbageCollector.Limits(System::nanoTime, Duration.ofMinutes(1), markBits);
+        LiveBlockMarker.Limits limits = new LiveBlockMarker.Limits(System::nanoTime, Duration.ofMinutes(1), markBits);
         long removed = 0;
-        try (GarbageCollector garbage =
-                new GarbageCollector(blocks, health(blocks, new PinStore(blocks.datastore())), nobody, limits)) {
+        LiveBlockMarker marker =
+                new LiveBlockMarker(blocks, health(blocks, new PinStore(blocks.datastore())), nobody, limits);
+        try (GarbageCollector garbage = new GarbageCollector(blocks, marker, GarbageCollector.Skip.NEVER)) {
             while (garbage.next() != null) {
                 removed++;
             }

@@ -61,15 +61,15 @@ public final class Blockstore {
     private final BlockReader reader;
     private final GcHolds holds;
     private final PendingPinHolds pendingPins;
+    private final GarbageLedger garbage = new GarbageLedger();
+    private final BlockTotals totals;
+    private final BlockRemover remover;
     private volatile boolean closed;
     /** Rolls back the rows of blocks whose write failed; it stays pending until the disk has space for that. */
     private @Nullable Runnable undo;
 
     /** Whether there may be blocks that a crash would lose. */
     private volatile boolean unsynced;
-
-    private volatile long bytes;
-    private volatile long blocks;
 
     /**
      * Opens the blocks of a datastore and releases the holds of adds and pins that the last run left unfinished.
@@ -88,17 +88,16 @@ public final class Blockstore {
         this.damage = damage;
         this.onNewBlock = onNewBlock;
         reader = new BlockReader(datastore, damage, lock, () -> unsynced);
-        holds = new GcHolds(datastore, lock);
-        pendingPins = new PendingPinHolds(datastore, nanoTime, lock);
+        holds = new GcHolds(datastore, lock, garbage);
+        pendingPins = new PendingPinHolds(datastore, nanoTime, lock, garbage);
 
         datastore.write(
                 new WriteBatch()
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
                 Durability.LATER);
-        StoredTotals totals = UnsyncedBlockRows.drop(datastore, StoredTotals.load(datastore));
-        bytes = totals.bytes();
-        blocks = totals.blocks();
+        totals = new BlockTotals(datastore, UnsyncedBlockRows.drop(datastore, StoredTotals.load(datastore)));
+        remover = new BlockRemover(this, lock, reader, totals);
     }
 
     public Datastore datastore() {
@@ -107,17 +106,27 @@ public final class Blockstore {
 
     /** The size of all blocks and its limit, which is {@code storage_max} or less if the disk lacks the free space. */
     public RepoStat stat() {
-        return limit.stat(bytes, datastore.availableBytes());
+        return limit.stat(bytes(), datastore.availableBytes());
     }
 
     /** The problem that is reported while the storage limit is reached. */
     public List<Problem> problems() {
-        return limit.problems(bytes);
+        return limit.problems(bytes());
     }
 
     /** The number of stored blocks. */
     public long count() {
-        return blocks;
+        return totals.blocks();
+    }
+
+    /** The size of all blocks. */
+    public long bytes() {
+        return totals.bytes();
+    }
+
+    /** The bytes that must be freed before a write of the given size fits; zero or less if it does. */
+    public long shortfall(long wanted) {
+        return limit.shortfall(bytes(), datastore.availableBytes(), wanted);
     }
 
     /** The local block; null if it is absent or damaged. */
@@ -175,6 +184,11 @@ public final class Blockstore {
         datastore.sync();
     }
 
+    /** Whether there may be blocks that {@link #list} omits because they are not durable yet. */
+    public boolean hasUnsynced() {
+        return unsynced;
+    }
+
     /** Makes the blocks from {@link #putUnlogged} durable; does nothing if there are none. */
     public void syncUnlogged() {
         if (!unsynced) {
@@ -194,7 +208,8 @@ public final class Blockstore {
     }
 
     /**
-     * Stores blocks atomically. Blocks that already exist are verified, and replaced if they are damaged.
+     * Stores blocks atomically. Blocks that already exist are verified, and replaced if they are damaged. If they do
+     * not fit, the call waits for the {@link SpaceReclaimer}.
      *
      * @param held the hold that protects them from garbage collection; null for none
      * @throws ClusterException {@code STORAGE} if they exceed the limit, in which case none is stored
@@ -208,18 +223,25 @@ public final class Blockstore {
         put(all, held, true);
     }
 
-    private void put(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged) {
-        List<Block> damaged = write(all, held, isUnlogged).stream()
-                .filter(block -> stored(block.cid()) == null)
-                .toList();
-        if (!damaged.isEmpty()) {
-            write(damaged, held, false);
+    /** Stores a block that was only read, unless its space is reserved for pins. Never waits for free space. */
+    public void cache(Block block) {
+        if (damage.hasBlock(block.cid().multihash()) || limit.reclaimer().allowsCaching(stat())) {
+            write(List.of(block), null, false, new ArrayList<>());
         }
     }
 
-    /** Returns the blocks that already existed and are new to {@code held}. */
-    private List<Block> write(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged) {
+    private void put(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged) {
         List<Block> present = new ArrayList<>();
+        limit.retryingWhenFull(this, all, held != null, () -> write(all, held, isUnlogged, present));
+        List<Block> damaged =
+                present.stream().filter(block -> stored(block.cid()) == null).toList();
+        if (!damaged.isEmpty()) {
+            write(damaged, held, false, new ArrayList<>());
+        }
+    }
+
+    /** Adds to {@code present} the blocks that already existed and are new to {@code held}. */
+    private void write(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged, List<Block> present) {
         WriteBatch batch = new WriteBatch();
         WriteBatch unlogged = new WriteBatch();
         Set<Multihash> fresh = new HashSet<>();
@@ -253,15 +275,18 @@ public final class Blockstore {
                     continue;
                 }
                 byte[] data = block.data();
-                limit.check(block, bytes, freshBytes + data.length);
+                limit.check(block, bytes(), freshBytes + data.length);
                 freshBytes += data.length;
                 (isUnlogged ? unlogged : batch).put(Space.BLOCKS, hash.bytes(), data);
                 batch.put(Space.NODE, isUnlogged ? NodeRows.unsynced(hash) : NodeRows.block(hash), row);
             }
             // the rows come first, because after a crash they show which blocks may exist
-            count(batch, freshBytes, fresh.size());
+            totals.write(batch, freshBytes, fresh.size());
             if (!unlogged.isEmpty()) {
                 writeUnlogged(unlogged, fresh, freshBytes);
+            }
+            if (held == null) {
+                garbage.cached(freshBytes);
             }
         } finally {
             lock.unlock();
@@ -271,7 +296,7 @@ public final class Blockstore {
                 onNewBlock.accept(block.cid());
             }
         }
-        return present;
+        limit.reclaimer().stored(bytes());
     }
 
     /** After closing, the rows of unsynced blocks may belong to a successor. Called under the lock. */
@@ -290,7 +315,7 @@ public final class Blockstore {
                 .put(Space.BLOCKS, hash.bytes(), block.data())
                 .put(Space.NODE, NodeRows.block(hash), NodeRows.entry(block.cid(), block.data()))
                 .delete(Space.NODE, NodeRows.unsynced(hash));
-        count(batch, isCounted ? 0 : block.data().length, isCounted ? 0 : 1);
+        totals.write(batch, isCounted ? 0 : block.data().length, isCounted ? 0 : 1);
         damage.removeBlock(hash);
         onNewBlock.accept(block.cid());
     }
@@ -301,7 +326,7 @@ public final class Blockstore {
         undo = () -> {
             WriteBatch rows = new WriteBatch();
             hashes.forEach(hash -> rows.delete(Space.NODE, NodeRows.unsynced(hash)));
-            count(rows, -theirBytes, -hashes.size());
+            totals.write(rows, -theirBytes, -hashes.size());
         };
         datastore.write(unlogged, Durability.UNLOGGED);
         undo = null;
@@ -315,19 +340,6 @@ public final class Blockstore {
         }
     }
 
-    /** Writes a batch together with the updated totals. Called under the lock. */
-    private void count(WriteBatch batch, long moreBytes, long moreBlocks) {
-        if (moreBlocks < 0) {
-            batch.purpose(Purpose.MAKING_ROOM);
-        }
-        if (moreBlocks != 0) {
-            batch.put(Space.NODE, NodeRows.STAT, NodeRows.stat(bytes + moreBytes, blocks + moreBlocks));
-        }
-        datastore.write(batch, Durability.LATER);
-        bytes += moreBytes;
-        blocks += moreBlocks;
-    }
-
     public GcHolds holds() {
         return holds;
     }
@@ -336,62 +348,37 @@ public final class Blockstore {
         return pendingPins;
     }
 
+    public GarbageLedger garbage() {
+        return garbage;
+    }
+
     public DamageRegistry damage() {
         return damage;
     }
 
     /** Deletes a damaged block, provided that no pin needs any damaged block and no add or pin is running. */
     public void dropIfUnneeded(Multihash hash) {
-        lock.lock();
-        try {
-            if (!closed && holds.isEmpty() && damage.hasBlock(hash) && damage.affectsNoPin()) {
-                Entry entry = reader.entry(hash);
-                WriteBatch batch = delete(new WriteBatch(), hash).delete(Space.NODE, NodeRows.unsynced(hash));
-                count(batch, entry == null ? 0 : -entry.bytes(), entry == null ? 0 : -1);
-                damage.removeBlock(hash);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private static WriteBatch delete(WriteBatch batch, Multihash hash) {
-        return batch.delete(Space.BLOCKS, hash.bytes()).delete(Space.NODE, NodeRows.block(hash));
+        remover.dropIfUnneeded(hash);
     }
 
     /**
-     * Removes and returns the candidates that are unmarked and await no pin. Only during a garbage collection.
+     * The result of a sweep.
      *
-     * @param onPending receives the blocks that are kept only because their pin is pending
+     * @param pending the number of blocks that were kept only because the pin of their add may still arrive
      */
-    public List<Cid> sweep(List<Cid> candidates, MarkFilter marks, Consumer<Entry> onPending) {
-        WriteBatch batch = new WriteBatch();
-        List<Cid> removed = new ArrayList<>();
-        List<Entry> spared = new ArrayList<>();
-        long lessBytes = 0;
-        lock.lock();
-        try {
-            if (closed) {
-                throw new ClusterException(
-                        ErrorCode.UNAVAILABLE, "the IPFS node was stopped during the garbage collection; run it again");
-            }
-            for (Cid cid : candidates) {
-                Entry entry = marks.spares(cid.multihash()) ? null : reader.syncedEntry(cid.multihash());
-                if (entry != null && pendingPins.isPending(cid)) {
-                    spared.add(entry);
-                } else if (entry != null) {
-                    delete(batch, cid.multihash());
-                    lessBytes += entry.bytes();
-                    removed.add(cid);
-                }
-            }
-            count(batch, -lessBytes, -removed.size());
-            removed.forEach(cid -> damage.removeBlock(cid.multihash()));
-        } finally {
-            lock.unlock();
-        }
-        spared.forEach(onPending);
-        return removed;
+    public record Swept(List<Cid> removed, long removedBytes, int pending) {}
+
+    /**
+     * Removes the candidates that are unmarked and await no pin.
+     *
+     * @param marks the filter that was last passed to {@link GcHolds#markInto}, after all pins were marked in it
+     */
+    public Swept sweep(List<Cid> candidates, MarkFilter marks) {
+        return remover.sweep(candidates, marks);
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** Rejects further writes, because work that is still running cannot see the holds of a successor. */

@@ -19,8 +19,6 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
@@ -33,15 +31,16 @@ import org.pinion.spi.flow.Cursor;
 public final class GcHolds {
     private final Datastore datastore;
     private final Lock lock;
+    private final GarbageLedger garbage;
     private final Set<HeldBlocks> openHolds = new HashSet<>();
     private long nextId;
-    private boolean collecting;
     private volatile boolean closed;
     private @Nullable MarkFilter marks;
 
-    GcHolds(Datastore datastore, Lock lock) {
+    GcHolds(Datastore datastore, Lock lock, GarbageLedger garbage) {
         this.datastore = datastore;
         this.lock = lock;
+        this.garbage = garbage;
     }
 
     /** Opens a new hold, which the caller must close. */
@@ -87,6 +86,9 @@ public final class GcHolds {
         lock.lock();
         try {
             if (openHolds.remove(held) && !closed) {
+                if (!held.isHandedOver()) {
+                    garbage.mayHaveGrown();
+                }
                 held.clear(datastore);
             }
         } finally {
@@ -95,27 +97,8 @@ public final class GcHolds {
     }
 
     /**
-     * Registers the start of a garbage collection.
-     *
-     * @throws ClusterException {@code UNAVAILABLE} if one is already running
-     */
-    public void beginCollection() {
-        lock.lock();
-        try {
-            if (collecting) {
-                throw new ClusterException(
-                        ErrorCode.UNAVAILABLE,
-                        "a garbage collection of this IPFS node is already running; wait until it ends");
-            }
-            collecting = true;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /**
-     * Marks the blocks that are held now, and every block that is stored or held from now on. The pins must be listed
-     * after this call, because a hold is released only after its pin has been written.
+     * Marks the blocks that are held now, and every block that is stored or held from now on, until {@link
+     * #stopMarking} or the next call. The pins must be listed after this call, because a hold is released only after its pin has been written.
      */
     public void markInto(MarkFilter filter) {
         lock.lock();
@@ -132,11 +115,23 @@ public final class GcHolds {
         }
     }
 
-    public void endCollection() {
+    /** Whether a filter has received every hold since it was passed to {@link #markInto}. */
+    public boolean isMarking(MarkFilter filter) {
         lock.lock();
         try {
-            collecting = false;
-            marks = null;
+            return filter.equals(marks);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Stops adding to a filter, which can then no longer be used for a sweep. */
+    public void stopMarking(MarkFilter filter) {
+        lock.lock();
+        try {
+            if (filter.equals(marks)) {
+                marks = null;
+            }
         } finally {
             lock.unlock();
         }

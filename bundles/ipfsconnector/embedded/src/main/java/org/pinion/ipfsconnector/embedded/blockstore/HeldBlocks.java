@@ -42,6 +42,7 @@ public final class HeldBlocks implements Keep {
     private final long id;
     private final Set<Cid> recent = new HashSet<>();
     private boolean spilled;
+    private volatile boolean handedOver;
 
     HeldBlocks(GcHolds holds, long id) {
         this.holds = holds;
@@ -98,6 +99,15 @@ public final class HeldBlocks implements Keep {
                     Datastore.Durability.LATER);
             spilled = false;
         }
+    }
+
+    /** Records that a pin or a pending pin protects all these blocks, so that closing the hold leaves no garbage. */
+    void handOver() {
+        handedOver = true;
+    }
+
+    boolean isHandedOver() {
+        return handedOver;
     }
 
     Set<Cid> recent() {

@@ -20,7 +20,7 @@ import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * The marks of a garbage collection, as a Bloom filter: its size is fixed and it writes nothing to a disk that may be
- * full. A false positive keeps a block of garbage until the next collection, which uses another seed. A store that is
+ * full. A false positive keeps a block of garbage until a later collection, which uses another seed. A store that is
  * too large for one filter is collected in passes, each for a share of the hashes. Thread-safe.
  */
 public final class MarkFilter {
@@ -58,8 +58,13 @@ public final class MarkFilter {
         return passes == 1 ? 0 : Math.floorMod(fingerprint(hash, 0), passes);
     }
 
+    /** Whether a block belongs to the pass of this filter. */
+    public boolean covers(Multihash hash) {
+        return passOf(hash, passes) == pass;
+    }
+
     public void add(Multihash hash) {
-        if (passOf(hash, passes) != pass) {
+        if (!covers(hash)) {
             return;
         }
         long fingerprint = fingerprint(hash, seed);
@@ -70,8 +75,8 @@ public final class MarkFilter {
     }
 
     /** Whether a block must stay: it may be marked, or it belongs to another pass. */
-    boolean spares(Multihash hash) {
-        if (passOf(hash, passes) != pass) {
+    public boolean spares(Multihash hash) {
+        if (!covers(hash)) {
             return true;
         }
         long fingerprint = fingerprint(hash, seed);

@@ -53,6 +53,7 @@ public final class PendingPinHolds {
     private final Datastore datastore;
     private final LongSupplier nanoTime;
     private final Lock lock;
+    private final GarbageLedger garbage;
     /** The start times of the running streams. */
     private final List<Long> running = new ArrayList<>();
 
@@ -64,10 +65,11 @@ public final class PendingPinHolds {
     private record AddGroup(long upTo, long endedNanos, long untilNanos) {}
 
     /** The lock serializes a pin's release of a block and an add's retention of it. */
-    PendingPinHolds(Datastore datastore, LongSupplier nanoTime, Lock lock) {
+    PendingPinHolds(Datastore datastore, LongSupplier nanoTime, Lock lock, GarbageLedger garbage) {
         this.datastore = datastore;
         this.nanoTime = nanoTime;
         this.lock = lock;
+        this.garbage = garbage;
         try (Cursor<Row> rows = rows()) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 lastAdd = Math.max(lastAdd, ByteBuffer.wrap(row.value()).getLong());
@@ -124,6 +126,7 @@ public final class PendingPinHolds {
             some.forEach(cid -> batch.put(Space.NODE, NodeRows.awaited(cid.multihash()), number));
             write(batch);
         });
+        added.handOver();
     }
 
     private long next() {
@@ -168,6 +171,7 @@ public final class PendingPinHolds {
 
     /** Releases the blocks of an add whose pin has been written. */
     public void pinned(Cid root, HeldBlocks reached) {
+        reached.handOver();
         long number = numberOf(root);
         if (number != NONE) {
             reached.forEach(datastore, some -> release(some, number));
@@ -194,16 +198,18 @@ public final class PendingPinHolds {
         return now - some.untilNanos() > 0 && running.stream().noneMatch(begun -> mayContinue(some, begun));
     }
 
-    /** Removes the rows of adds whose pins did not arrive in time. */
-    public void expire() {
+    /** Removes the rows of adds whose pins did not arrive in time, and returns whether other rows remain. */
+    public boolean expire() {
+        boolean remain = false;
         try (Cursor<Row> rows = rows()) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                removeIfExpired(row);
+                remain |= !removeIfExpired(row);
             }
         }
+        return remain;
     }
 
-    private void removeIfExpired(Row row) {
+    private boolean removeIfExpired(Row row) {
         lock.lock();
         try {
             long now = nanoTime.getAsLong();
@@ -211,12 +217,14 @@ public final class PendingPinHolds {
                 expiredUpTo = adds.remove(0).upTo();
             }
             if (ByteBuffer.wrap(row.value()).getLong() > expiredUpTo) {
-                return;
+                return false;
             }
         } finally {
             lock.unlock();
         }
         Multihash hash = NodeRows.hashOf(row.key());
         release(List.of(Cid.v1(Cid.RAW, hash)), expiredUpTo);
+        garbage.mayHaveGrown();
+        return true;
     }
 }

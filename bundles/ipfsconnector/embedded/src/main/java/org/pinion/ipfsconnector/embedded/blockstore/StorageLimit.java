@@ -15,28 +15,84 @@ package org.pinion.ipfsconnector.embedded.blockstore;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.health.Problem;
 
-/** Enforces {@code storage_max}, and reports since when it is reached. Thread-safe. */
+/** Enforces {@code storage_max}, asks for free space when a write does not fit, and reports a full store. Thread-safe. */
 public final class StorageLimit {
     private static final String SETTING = "ipfs_connector.embedded.storage_max";
+    /** The start of every refusal for lack of space, also of the datastore's. */
+    private static final String DISK_FULL = "disk full";
+    /** Concurrent writers may take the space that was freed for a write. */
+    private static final int MAX_ATTEMPTS = 8;
+    /** The datastore needs more than the bytes of the blocks. */
+    private static final long DISK_OVERHEAD_BYTES = 1 << 20;
 
     private final long maxBytes;
     private final InstantSource clock;
+    private final SpaceReclaimer reclaimer;
     private @Nullable Refusal refusal;
 
     /** The first write that was refused. The node counts as full until a write of that size would fit. */
     private record Refusal(long wanted, Instant since) {}
 
+    /** A limit at which no space is freed. */
     public StorageLimit(long maxBytes, InstantSource clock) {
+        this(maxBytes, clock, SpaceReclaimer.NONE);
+    }
+
+    public StorageLimit(long maxBytes, InstantSource clock, SpaceReclaimer reclaimer) {
         this.maxBytes = maxBytes;
         this.clock = clock;
+        this.reclaimer = reclaimer;
+    }
+
+    SpaceReclaimer reclaimer() {
+        return reclaimer;
+    }
+
+    /** Runs a write, and repeats it if it was refused for lack of space and that space has been freed since. */
+    void retryingWhenFull(Blockstore store, Iterable<Block> blocks, boolean isForPin, Runnable write) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                write.run();
+                if (attempt > 1) {
+                    accepted();
+                }
+                return;
+            } catch (ClusterException refused) {
+                boolean isFull = refused.code() == ErrorCode.STORAGE
+                        && String.valueOf(refused.getMessage()).startsWith(DISK_FULL);
+                if (!isFull || attempt == MAX_ATTEMPTS || !awaitSpace(store, blocks, isForPin)) {
+                    throw refused;
+                }
+            }
+        }
+    }
+
+    private boolean awaitSpace(Blockstore store, Iterable<Block> blocks, boolean isForPin) {
+        Set<Multihash> distinct = new HashSet<>();
+        long wanted = 0;
+        for (Block block : blocks) {
+            if (distinct.add(block.cid().multihash()) && !store.contains(block.cid())) {
+                wanted += block.data().length;
+            }
+        }
+        // nothing is given up for a write that would not even fit into an empty store
+        return wanted <= maxBytes && reclaimer.awaitSpace(wanted, isForPin);
+    }
+
+    /** See {@link Blockstore#shortfall}; {@code available} is the free space of the disk. */
+    long shortfall(long stored, long available, long wanted) {
+        return Math.max(stored + wanted - maxBytes, wanted + DISK_OVERHEAD_BYTES - available);
     }
 
     /**
@@ -66,6 +122,10 @@ public final class StorageLimit {
         if (refusal == null) {
             refusal = new Refusal(wanted, clock.instant());
         }
+    }
+
+    private synchronized void accepted() {
+        refusal = null;
     }
 
     /** The problem to report when the blocks have the given total size. */

@@ -11,7 +11,10 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Mark-and-sweep garbage collection of the blocks that no pin or hold needs. */
+/**
+ * Mark-and-sweep garbage collection of the blocks that no pin or hold needs: on request, at the watermark, and when a
+ * write does not fit. {@code NodeGc} is the entry point.
+ */
 @NullMarked
 package org.pinion.ipfsconnector.embedded.gc;
 

@@ -14,7 +14,6 @@
 package org.pinion.ipfsconnector.embedded.network;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +116,7 @@ public final class NetworkReader implements BlockSource {
     /** Stores a fetched block if there is space for it. */
     private void keep(Block block) {
         try {
-            store.put(List.of(block), null);
+            store.cache(block);
         } catch (ClusterException full) {
             LOG.debug("fetched block {} is not kept: {}", block.cid(), full.getMessage());
         }

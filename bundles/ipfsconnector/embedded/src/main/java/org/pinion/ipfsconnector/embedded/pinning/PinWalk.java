@@ -335,6 +335,8 @@ public final class PinWalk {
         } else {
             store.putUnlogged(blocks, kept);
         }
+        // waiting for free space does not count towards the timeout
+        progress();
         for (int i = 0; i < blocks.size(); i++) {
             enter(nodes.get(i), blocks.get(i).data());
         }

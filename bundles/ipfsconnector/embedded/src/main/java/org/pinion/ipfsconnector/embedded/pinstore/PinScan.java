@@ -42,6 +42,7 @@ public final class PinScan {
     private final Blockstore store;
     private final Consumer<Cid> visitor;
     private boolean readsAll;
+    private boolean skipsRaw;
     private Set<Multihash> foundDamaged = Set.of();
     private Function<Cid, byte @Nullable []> fetcher = cid -> null;
     private VisitedNodes visited = new VisitedNodes();
@@ -78,6 +79,12 @@ public final class PinScan {
     /** Compares every block with its hash. Otherwise only blocks with links are read. */
     public PinScan readingAll(boolean all) {
         readsAll = all;
+        return this;
+    }
+
+    /** Visits raw blocks without checking that they exist, which saves a read for each. They have no links. */
+    public PinScan skippingRawBlocks() {
+        skipsRaw = true;
         return this;
     }
 
@@ -125,6 +132,9 @@ public final class PinScan {
     /** Returns the links to follow. */
     private List<Cid> visit(DagStep step) {
         Cid cid = step.cid();
+        if (skipsRaw && cid.codec() == Cid.RAW) {
+            return List.of();
+        }
         Multihash hash = cid.multihash();
         boolean descends = step.depth() != 0 && cid.codec() != Cid.RAW;
         if (hash.code() == Multihash.IDENTITY) {

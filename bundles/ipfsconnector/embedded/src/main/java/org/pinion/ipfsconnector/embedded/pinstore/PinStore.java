@@ -45,13 +45,20 @@ public final class PinStore {
     private static final int STRIPES = 64;
 
     private final Datastore datastore;
+    private final Runnable onRelease;
     private final Lock[] stripes = new Lock[STRIPES];
 
     /** Pins that are written but not yet durable, each with a token of its write. */
     private final Map<Cid, Object> unsynced = new ConcurrentHashMap<>();
 
     public PinStore(Datastore datastore) {
+        this(datastore, () -> {});
+    }
+
+    /** {@code onRelease} runs after a pin was removed or replaced, which may have left garbage. */
+    public PinStore(Datastore datastore, Runnable onRelease) {
         this.datastore = datastore;
+        this.onRelease = onRelease;
         for (int i = 0; i < STRIPES; i++) {
             stripes[i] = new ReentrantLock();
         }
@@ -129,7 +136,8 @@ public final class PinStore {
             if (cancelled.getAsBoolean()) {
                 return false;
             }
-            byte[] value = NodeRows.pinned(Math.max(depth, ALL), name(cid));
+            byte[] replaced = row(cid);
+            byte[] value = NodeRows.pinned(Math.max(depth, ALL), replaced == null ? "" : NodeRows.name(replaced));
             Object earlier = unsynced.put(cid, new Object());
             try {
                 datastore.write(
@@ -139,6 +147,9 @@ public final class PinStore {
                     unsynced.remove(cid);
                 }
                 throw refused;
+            }
+            if (replaced != null) {
+                onRelease.run();
             }
             return true;
         } finally {
@@ -176,6 +187,7 @@ public final class PinStore {
             byte[] key = NodeRows.pin(cid);
             if (mayExist(key)) {
                 datastore.write(new WriteBatch().delete(Space.NODE, key), Durability.SYNC);
+                onRelease.run();
             }
             unsynced.remove(cid);
         } finally {

@@ -37,15 +37,14 @@ public record NodeRepo(Datastore datastore, Blockstore blocks, PinStore pins, Pi
     public static NodeRepo open(
             Datastore datastore,
             DamageRegistry damage,
-            long maxBytes,
+            StorageLimit limit,
             Duration pinTimeout,
             Executors executors,
             IpfsNetwork network,
             InformerTicks ticks,
             ProvideScheduler provider) {
-        StorageLimit limit = new StorageLimit(maxBytes, executors.clock());
         Blockstore blocks = new Blockstore(datastore, limit, damage, executors::nanoTime, network::haveNewBlock);
-        PinStore pins = new PinStore(datastore);
+        PinStore pins = new PinStore(datastore, blocks.garbage()::mayHaveGrown);
         PinWalk.Watch watch = new PinWalk.Watch(pinTimeout, executors::nanoTime, network);
         PinHealth health = new PinHealth(blocks, pins, executors.clock());
         Pinner pinner = new Pinner(blocks, pins, health, network, watch, ticks, provider);

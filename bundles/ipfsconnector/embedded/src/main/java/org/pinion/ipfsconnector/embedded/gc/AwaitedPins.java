@@ -1,0 +1,79 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.gc;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.pinstore.PinScan;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.PinType;
+import org.pinion.spi.StatusFilter;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinTracker;
+
+/**
+ * Finds complete DAGs that the cluster wants on this peer although the node has no pin for them: the pin has waited in
+ * the queue for longer than its add is protected, or its record was lost. Such a DAG may be the only copy, so a
+ * collection that no operator asked for keeps it. An incomplete DAG is not kept, or a pin that is too large would
+ * occupy all free space.
+ */
+final class AwaitedPins {
+    private static final StatusFilter NOT_PINNED =
+            StatusFilter.parse("pin_queued,pinning,pin_error,cluster_error,unexpectedly_unpinned");
+
+    private final Part<PinTracker> tracker;
+    private final Part<Pinset> pinset;
+
+    AwaitedPins(Parts parts) {
+        tracker = parts.of(PinTracker.class);
+        pinset = parts.of(Pinset.class);
+    }
+
+    /**
+     * Visits the blocks of those DAGs.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} while the pin tracker or the pin set is
+     */
+    void forEachBlock(Blockstore store, Consumer<Cid> visitor) {
+        PinScan check = new PinScan(store, cid -> {});
+        PinScan visit = new PinScan(store, visitor);
+        try (Cursor<PinInfo> pins = tracker.get().statusAll(NOT_PINNED)) {
+            for (PinInfo pin = pins.next(); pin != null; pin = pins.next()) {
+                for (Root root : store.contains(pin.cid()) ? roots(pin.cid()) : List.<Root>of()) {
+                    if (check.scan(root).damaged().isEmpty()) {
+                        visit.scan(root);
+                    }
+                }
+            }
+        }
+    }
+
+    private List<Root> roots(Cid cid) {
+        Pin pin = pinset.get().get(cid).orElse(null);
+        if (pin == null) {
+            return List.of();
+        }
+        Root root = new Root(cid, pin.maxDepth());
+        // a large shard has two levels of links, although its pin has depth 1
+        return pin.type() == PinType.SHARD && pin.maxDepth() == 1 ? List.of(root, new Root(cid, 2)) : List.of(root);
+    }
+}
