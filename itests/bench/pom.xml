@@ -56,6 +56,11 @@
       <artifactId>org.pinion.datastore.rocksdb-engine</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- the planner of the rebalance simulation -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.rebalance</artifactId>
+    </dependency>
     <!-- the messages of a crowd -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -47,6 +47,7 @@ public final class Bench {
             "join",
             "join-mixed",
             "memory",
+            "gc",
             "relay",
             "proxy",
             "kubo",
@@ -113,6 +114,7 @@ public final class Bench {
             case "join" -> new JoinBench(folder.resolve("join"), table).run();
             case "join-mixed" -> new JoinBench(folder.resolve("join-mixed"), table).runMixed();
             case "memory" -> new MemoryBench(folder.resolve("memory"), table).run();
+            case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
             case "proxy" -> new ProxyBench(folder.resolve("proxy"), table).run();
             case "add" -> new KuboAddBench(folder.resolve("add"), table).run();
