@@ -62,7 +62,7 @@ class GcWithoutOperatorTest {
                 small.ctl("pin", "rm", passing.cid()).expectSuccess();
             }
             assertThat(cluster.hasCopy(small, kept)).isTrue();
-            assertThat(large.ctl("gc", "status").expectSuccess().out()).contains("peer0", "peer1", "10 MB");
+            assertThat(large.ctl("gc", "status").expectSuccess()).contains("peer0", "peer1", "10 MB");
 
             small.kill();
             assertThat(statusOf(small, large).path("state").asText()).isEqualTo("unreachable");
@@ -75,7 +75,7 @@ class GcWithoutOperatorTest {
         Path file = Files.write(folder.resolve("passing"), bytes);
         Program.Result added =
                 peer.ctl("add", "-Q", "--rmin", "1", "--rmax", "1", "--allocations", peer.id(), file.toString());
-        return new Content(added.expectSuccess().out().strip(), bytes);
+        return new Content(added.expectSuccess().strip(), bytes);
     }
 
     private static JsonNode statusOf(TestPeer peer, TestPeer asked) throws IOException, InterruptedException {

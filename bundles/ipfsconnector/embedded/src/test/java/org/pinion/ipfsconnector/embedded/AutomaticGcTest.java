@@ -29,11 +29,14 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
+import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.health.Problem;
@@ -121,7 +124,8 @@ class AutomaticGcTest {
     /** Blocks that only a connected node has. */
     private List<Block> remote(int count) {
         TestNode other = new TestNode(
-                network, folder.resolve("b"), Map.of("listen.multiaddresses", new String[] {"/ip4/127.0.0.1/tcp/4002"}));
+                network, folder.resolve("b"), Map.of("listen.multiaddresses", new String[] {"/ip4/127.0.0.1/tcp/4002"
+                }));
         nodes.add(other);
         node.ipfs.connect(other.ipfs.id().join().addresses()).join();
         return unpinned(other, blocks(count));
@@ -241,9 +245,11 @@ class AutomaticGcTest {
         assertThat(trash.pins).hasSize(20);
     }
 
-    @Test
-    void aCompleteCopyThatTheClusterWantsSurvivesWithoutItsPinButAPartialOneDoesNot() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"pin_queued", "pin_error", "pinned"})
+    void aCompleteCopyThatTheClusterWantsSurvivesWithoutItsPinButAPartialOneDoesNot(String status) throws Exception {
         start(0);
+        wanted.status = TrackerStatus.ofText(status);
         List<Block> whole = unpinned(node, TestNode.deepFile(1, 10_000));
         List<Block> file = TestNode.deepFile(2, 10_000);
         List<Block> partial = unpinned(node, file.subList(1, file.size()));

@@ -109,7 +109,8 @@ class GcModelTest {
             dags.put(block.cid(), dag);
         }
         source = new TestNode(
-                network, folder.resolve("b"), Map.of("listen.multiaddresses", new String[] {"/ip4/127.0.0.1/tcp/4002"}));
+                network, folder.resolve("b"), Map.of("listen.multiaddresses", new String[] {"/ip4/127.0.0.1/tcp/4002"
+                }));
         source.put(all);
         open();
     }
@@ -205,7 +206,9 @@ class GcModelTest {
     }
 
     private void pin(Cid cid, boolean recursive) {
-        node.ipfs.pin(recursive ? TestNode.recursive(cid) : TestNode.direct(cid)).join();
+        node.ipfs
+                .pin(recursive ? TestNode.recursive(cid) : TestNode.direct(cid))
+                .join();
         pins.put(cid, recursive);
     }
 
@@ -289,9 +292,8 @@ class GcModelTest {
 
     private Set<Cid> live() {
         Set<Cid> live = new HashSet<>(pins.keySet());
-        pins.forEach((root, recursive) -> dags.get(root).stream()
-                .filter(block -> recursive)
-                .forEach(block -> live.add(block.cid())));
+        pins.forEach((root, recursive) ->
+                dags.get(root).stream().filter(block -> recursive).forEach(block -> live.add(block.cid())));
         holds.values().forEach(blocks -> blocks.forEach(block -> live.add(block.cid())));
         return live;
     }

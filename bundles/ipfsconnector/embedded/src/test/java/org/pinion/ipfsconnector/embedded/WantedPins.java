@@ -31,21 +31,26 @@ import org.pinion.spi.pintracker.PinTracker;
 final class WantedPins {
     final List<Pin> pins = new CopyOnWriteArrayList<>();
 
+    volatile TrackerStatus status = TrackerStatus.PIN_QUEUED;
+
     /** Registers both services. */
     void serve(TestNode node) {
-        PeerPinStatus queued = new PeerPinStatus("", null, List.of(), TrackerStatus.PIN_QUEUED, null, "", 0, false);
         node.services.put(PinTracker.class, service(PinTracker.class, (name, argument) -> switch (name) {
             case "statusAll" ->
                 Cursor.of(pins.stream()
-                        .filter(pin -> ((StatusFilter) argument).matches(queued.status()))
-                        .map(pin -> PinInfo.of(pin, node.ipfs.nodeId(), queued))
+                        .filter(pin -> ((StatusFilter) argument).matches(status))
+                        .map(pin -> PinInfo.of(pin, node.ipfs.nodeId(), new PeerPinStatus("", null, List.of(), status, null, "", 0, false)))
                         .toList());
             case "recoverAll" -> Cursor.of(List.of());
             default -> CompletableFuture.completedFuture(null);
         }));
-        node.services.put(Pinset.class, service(Pinset.class, (name, cid) -> pins.stream()
-                .filter(pin -> pin.cid().equals(cid))
-                .findAny()));
+        node.services.put(
+                Pinset.class,
+                service(
+                        Pinset.class,
+                        (name, cid) -> pins.stream()
+                                .filter(pin -> pin.cid().equals(cid))
+                                .findAny()));
     }
 
     private static <T> T service(Class<T> type, BiFunction<String, Object, Object> answer) {

@@ -18,12 +18,14 @@ import java.util.function.Consumer;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.pinstore.PinScan;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.PinType;
 import org.pinion.spi.StatusFilter;
+import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
@@ -37,8 +39,9 @@ import org.pinion.spi.pintracker.PinTracker;
  * occupy all free space.
  */
 final class AwaitedPins {
-    private static final StatusFilter NOT_PINNED =
-            StatusFilter.parse("pin_queued,pinning,pin_error,cluster_error,unexpectedly_unpinned");
+    /** Includes {@code pinned}, because the tracker notices a lost record only at its next comparison with the node. */
+    private static final StatusFilter ALLOCATED_HERE =
+            StatusFilter.parse("pinned,pin_queued,pinning,pin_error,cluster_error,unexpectedly_unpinned");
 
     private final Part<PinTracker> tracker;
     private final Part<Pinset> pinset;
@@ -53,12 +56,18 @@ final class AwaitedPins {
      *
      * @throws ClusterException {@code UNAVAILABLE} while the pin tracker or the pin set is
      */
-    void forEachBlock(Blockstore store, Consumer<Cid> visitor) {
+    void forEachBlock(NodeRepo repo, Consumer<Cid> visitor) {
+        Blockstore store = repo.blocks();
         PinScan check = new PinScan(store, cid -> {});
         PinScan visit = new PinScan(store, visitor);
-        try (Cursor<PinInfo> pins = tracker.get().statusAll(NOT_PINNED)) {
+        try (Cursor<PinInfo> pins = tracker.get().statusAll(ALLOCATED_HERE)) {
             for (PinInfo pin = pins.next(); pin != null; pin = pins.next()) {
-                for (Root root : store.contains(pin.cid()) ? roots(pin.cid()) : List.<Root>of()) {
+                boolean isPinned =
+                        pin.status().status() == TrackerStatus.PINNED && repo.pins().depth(pin.cid()) != null;
+                if (isPinned || !store.contains(pin.cid())) {
+                    continue;
+                }
+                for (Root root : roots(pin.cid())) {
                     if (check.scan(root).damaged().isEmpty()) {
                         visit.scan(root);
                     }

@@ -35,7 +35,8 @@ final class GcCompaction {
         Datastore datastore = store.datastore();
         long available = datastore.availableBytes();
         long removed = store.garbage().uncompactedBytes();
-        // A full disk is compacted even if nothing was removed, because an earlier collection may have been interrupted.
+        // A full disk is compacted even if nothing was removed, because an earlier collection may have been
+        // interrupted.
         if (available == 0) {
             datastore.compact(Space.NODE);
         }

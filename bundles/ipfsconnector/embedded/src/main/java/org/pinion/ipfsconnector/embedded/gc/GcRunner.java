@@ -121,7 +121,7 @@ final class GcRunner {
         removal.forgetMarks();
         LiveBlockMarker marker = marker(repo);
         if (trigger != GcTrigger.OPERATOR) {
-            marker.alsoMarking(visitor -> awaited.forEachBlock(repo.blocks(), visitor));
+            marker.alsoMarking(visitor -> awaited.forEachBlock(repo, visitor));
         }
         status.started();
         return new Run(new GarbageCollector(repo.blocks(), marker, skip), trigger);

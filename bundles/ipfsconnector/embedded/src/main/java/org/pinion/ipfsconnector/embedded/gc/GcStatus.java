@@ -91,7 +91,9 @@ final class GcStatus {
             if (isNews) {
                 runs.merge(trigger, 1L, Long::sum);
                 last = new LinkedHashMap<>(run);
-                last.put("finished", clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
+                last.put(
+                        "finished",
+                        clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
             }
         }
         if (isNews) {

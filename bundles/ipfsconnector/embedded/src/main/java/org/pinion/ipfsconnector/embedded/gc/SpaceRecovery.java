@@ -36,11 +36,7 @@ final class SpaceRecovery {
     private final GcStatus status;
 
     SpaceRecovery(
-            GcSettings settings,
-            GcRunner runner,
-            ReclaimableSources sources,
-            SpaceRequests requests,
-            GcStatus status) {
+            GcSettings settings, GcRunner runner, ReclaimableSources sources, SpaceRequests requests, GcStatus status) {
         this.settings = settings;
         this.runner = runner;
         this.sources = sources;
