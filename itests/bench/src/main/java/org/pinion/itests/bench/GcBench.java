@@ -70,7 +70,8 @@ final class GcBench {
     }
 
     void run() throws Exception {
-        for (String size : System.getProperty("gc.blocks", "50000,500000,5000000").split(",", -1)) {
+        for (String size :
+                System.getProperty("gc.blocks", "50000,500000,5000000").split(",", -1)) {
             try (TestPeer peer = new TestPeer("gc", folder.resolve(size))) {
                 peer.initUnhurried(TestCluster.SECRET, json -> {
                     json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
@@ -85,7 +86,8 @@ final class GcBench {
         peer.start().stop();
         PinnedFile garbage;
         PinnedFile single;
-        DatastoreFactory rocksdb = ServiceLoader.load(DatastoreFactory.class).findFirst().orElseThrow();
+        DatastoreFactory rocksdb =
+                ServiceLoader.load(DatastoreFactory.class).findFirst().orElseThrow();
         try (OpenDatastore store = rocksdb.open(peer.folder().resolve("pinion/data"), Map.of())) {
             InstantSource clock = InstantSource.system();
             DamageRegistry damage = new DamageRegistry(store, clock, DamageRegistry.Listener.NONE);
@@ -108,7 +110,10 @@ final class GcBench {
         measure(peer, "    gc of 1% garbage", () -> collect(garbage.blocks()));
         rpc("pin/rm?arg=" + single.root());
         measure(peer, "    block/rm, the first", () -> remove(single.first().subList(0, 1)));
-        measure(peer, "    block/rm, the next 99 calls", () -> remove(single.first().subList(1, REMOVED_BLOCKS)));
+        measure(
+                peer,
+                "    block/rm, the next 99 calls",
+                () -> remove(single.first().subList(1, REMOVED_BLOCKS)));
 
         // Each sample is a full GC of the JVM, so the heap gets a collection of its own. The first sample has the marks
         // of block/rm, in case that collection ends before the next.
@@ -135,7 +140,8 @@ final class GcBench {
             store.put(blocks.subList(from, Math.min(blocks.size(), from + BATCH)), null);
         }
         new PinStore(store.datastore()).put(root, PinStore.ALL, () -> false);
-        return new PinnedFile(root, blocks.stream().limit(REMOVED_BLOCKS).map(Block::cid).toList(), blocks.size());
+        return new PinnedFile(
+                root, blocks.stream().limit(REMOVED_BLOCKS).map(Block::cid).toList(), blocks.size());
     }
 
     private void measure(TestPeer peer, String what, Bench.Work work) throws IOException {

@@ -39,7 +39,10 @@ final class WantedPins {
             case "statusAll" ->
                 Cursor.of(pins.stream()
                         .filter(pin -> ((StatusFilter) argument).matches(status))
-                        .map(pin -> PinInfo.of(pin, node.ipfs.nodeId(), new PeerPinStatus("", null, List.of(), status, null, "", 0, false)))
+                        .map(pin -> PinInfo.of(
+                                pin,
+                                node.ipfs.nodeId(),
+                                new PeerPinStatus("", null, List.of(), status, null, "", 0, false)))
                         .toList());
             case "recoverAll" -> Cursor.of(List.of());
             default -> CompletableFuture.completedFuture(null);

@@ -62,8 +62,8 @@ final class AwaitedPins {
         PinScan visit = new PinScan(store, visitor);
         try (Cursor<PinInfo> pins = tracker.get().statusAll(ALLOCATED_HERE)) {
             for (PinInfo pin = pins.next(); pin != null; pin = pins.next()) {
-                boolean isPinned =
-                        pin.status().status() == TrackerStatus.PINNED && repo.pins().depth(pin.cid()) != null;
+                boolean isPinned = pin.status().status() == TrackerStatus.PINNED
+                        && repo.pins().depth(pin.cid()) != null;
                 if (isPinned || !store.contains(pin.cid())) {
                     continue;
                 }
