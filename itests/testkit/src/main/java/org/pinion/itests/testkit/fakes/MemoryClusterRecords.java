@@ -1,0 +1,111 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.testkit.fakes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
+
+/**
+ * Cluster records in memory. The peers of a test share one instance. A write completes at once, and notifies the listeners on
+ * the caller's thread. Thread-safe.
+ */
+public final class MemoryClusterRecords implements ClusterRecords {
+    private static final Comparator<String> BY_BYTES =
+            Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+    private final Map<String, Map<String, ClusterRecord>> tables = new TreeMap<>();
+    private final List<RecordListener> listeners = new CopyOnWriteArrayList<>();
+    private volatile @Nullable String unavailable;
+
+    /** No records yet. */
+    public MemoryClusterRecords() {}
+
+    /** Notifies a listener of all later changes. */
+    public void listen(RecordListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Refuses writes with a reason, or accepts them again if it is null. */
+    public void setUnavailable(@Nullable String reason) {
+        unavailable = reason;
+    }
+
+    @Override
+    public CompletionStage<Void> put(String table, String key, byte[] value) {
+        if (value.length > MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("a value of " + value.length + " bytes, the limit is " + MAX_VALUE_BYTES);
+        }
+        return write(table, key, new ClusterRecord(table, key, value));
+    }
+
+    @Override
+    public CompletionStage<Void> delete(String table, String key) {
+        return write(table, key, null);
+    }
+
+    private CompletionStage<Void> write(String table, String key, @Nullable ClusterRecord record) {
+        if (!table.matches("[a-z0-9-]{1," + MAX_TABLE_LENGTH + "}")
+                || key.isEmpty()
+                || key.getBytes(StandardCharsets.UTF_8).length > MAX_KEY_BYTES) {
+            throw new IllegalArgumentException("invalid table or key: " + table + "/" + key);
+        }
+        String reason = unavailable;
+        if (reason != null) {
+            return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, reason));
+        }
+        synchronized (this) {
+            tables.computeIfAbsent(table, name -> new TreeMap<>(BY_BYTES)).compute(key, (same, old) -> record);
+            tables.values().removeIf(Map::isEmpty);
+        }
+        listeners.forEach(listener -> listener.changed(table, key));
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public synchronized Optional<byte[]> get(String table, String key) {
+        return Optional.ofNullable(tables.getOrDefault(table, Map.of()).get(key)).map(ClusterRecord::value);
+    }
+
+    @Override
+    public synchronized Cursor<ClusterRecord> scan(String table, String prefix) {
+        return Cursor.of(tables.getOrDefault(table, Map.of()).values().stream()
+                .filter(record -> record.key().startsWith(prefix))
+                .toList());
+    }
+
+    @Override
+    public synchronized List<String> tables() {
+        return List.copyOf(tables.keySet());
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        return Optional.ofNullable(unavailable);
+    }
+}
