@@ -62,5 +62,10 @@
       <artifactId>org.pinion.datastore.rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.libp2p.host</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

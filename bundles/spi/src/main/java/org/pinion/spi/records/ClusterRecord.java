@@ -13,21 +13,59 @@
  */
 package org.pinion.spi.records;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One record of {@link ClusterRecords}. Immutable. */
 public final class ClusterRecord {
+    private static final Pattern TABLE = Pattern.compile("[a-z0-9-]{1," + ClusterRecords.MAX_TABLE_LENGTH + "}");
+
     private final String table;
     private final String key;
     private final byte[] value;
 
-    /** Copies the value. */
+    /**
+     * Copies the value.
+     *
+     * @throws IllegalArgumentException if the table, key or value is beyond its limit in {@link ClusterRecords}
+     */
     public ClusterRecord(String table, String key, byte[] value) {
+        check(table, key, value.length);
         this.table = table;
         this.key = key;
         this.value = value.clone();
+    }
+
+    /** Whether a text can name a table. */
+    public static boolean isTable(String name) {
+        return TABLE.matcher(name).matches();
+    }
+
+    /**
+     * Checks the parts of a record.
+     *
+     * @throws IllegalArgumentException if one is beyond its limit in {@link ClusterRecords}
+     */
+    public static void check(String table, String key, int valueBytes) {
+        if (!isTable(table)) {
+            throw new IllegalArgumentException("the name of a table must be 1 to " + ClusterRecords.MAX_TABLE_LENGTH
+                    + " lower-case letters, digits and dashes: \"" + table + "\"");
+        }
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length == 0 || bytes.length > ClusterRecords.MAX_KEY_BYTES) {
+            throw new IllegalArgumentException("a key in the table " + table + " has " + bytes.length
+                    + " bytes; it must have 1 to " + ClusterRecords.MAX_KEY_BYTES);
+        }
+        if (!new String(bytes, StandardCharsets.UTF_8).equals(key)) {
+            throw new IllegalArgumentException("a key in the table " + table + " has an unpaired surrogate");
+        }
+        if (valueBytes > ClusterRecords.MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("the value of " + table + "/" + key + " has " + valueBytes
+                    + " bytes; the limit is " + ClusterRecords.MAX_VALUE_BYTES);
+        }
     }
 
     /** The name of its table. */

@@ -58,9 +58,6 @@ public final class MemoryClusterRecords implements ClusterRecords {
 
     @Override
     public CompletionStage<Void> put(String table, String key, byte[] value) {
-        if (value.length > MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException("a value of " + value.length + " bytes, the limit is " + MAX_VALUE_BYTES);
-        }
         return write(table, key, new ClusterRecord(table, key, value));
     }
 
@@ -70,11 +67,7 @@ public final class MemoryClusterRecords implements ClusterRecords {
     }
 
     private CompletionStage<Void> write(String table, String key, @Nullable ClusterRecord record) {
-        if (!table.matches("[a-z0-9-]{1," + MAX_TABLE_LENGTH + "}")
-                || key.isEmpty()
-                || key.getBytes(StandardCharsets.UTF_8).length > MAX_KEY_BYTES) {
-            throw new IllegalArgumentException("invalid table or key: " + table + "/" + key);
-        }
+        ClusterRecord.check(table, key, 0);
         String reason = unavailable;
         if (reason != null) {
             return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, reason));

@@ -1,0 +1,60 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.common;
+
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notifies listeners of changed cluster records, and counts the changes. Any thread. */
+public final class RecordFeed {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.common");
+
+    private final Supplier<List<RecordListener>> listeners;
+    private final LongAdder count = new LongAdder();
+
+    /** Reads the current listeners for each group of changes. */
+    public RecordFeed(Supplier<List<RecordListener>> listeners) {
+        this.listeners = listeners;
+    }
+
+    /** Reports changes that are readable. A listener that throws does not affect the others. */
+    public void changed(List<RecordChange> changes) {
+        count.add(changes.size());
+        for (RecordListener listener : listeners.get()) {
+            for (RecordChange change : changes) {
+                try {
+                    listener.changed(change.table(), change.key());
+                } catch (RuntimeException e) {
+                    LOG.error("{} failed on a record of {}", listener.getClass().getName(), change.table(), e);
+                }
+            }
+        }
+    }
+
+    /** The metrics that every consensus reports for its records. */
+    public List<Figure> figures(ClusterRecords records) {
+        return List.of(
+                Figure.counter("pinion_records_changes", "Changes of cluster records applied on this peer", count.sum()),
+                Figure.gauge(
+                        "pinion_records_writable",
+                        "1 if this peer can write cluster records",
+                        records.unavailable().isEmpty() ? 1 : 0));
+    }
+}

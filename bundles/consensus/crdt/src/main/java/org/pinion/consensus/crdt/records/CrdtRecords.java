@@ -1,0 +1,237 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordFeed;
+import org.pinion.consensus.common.StoredRecords;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the cluster records while the CRDT consensus is configured. They have their own lane and protocol, and share only
+ * the cluster's name and its trusted peers with the pin set.
+ *
+ * @spec docs/concepts/records.md
+ */
+@Component(
+        name = "org.pinion.consensus.crdt.records",
+        service = {ClusterRecords.class, ProblemSource.class, FigureSource.class},
+        immediate = true,
+        configurationPid = "org.pinion.consensus.crdt",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class CrdtRecords extends StoredRecords implements ProblemSource, FigureSource {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
+    private static final String BEHIND = "records-behind";
+    private static final Duration BEHIND_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration REOPEN_DELAY = Duration.ofSeconds(10);
+    private static final int MAX_TASKS = 1024;
+    private static final String STARTING =
+            "cluster records are unavailable while the consensus or the datastore is starting; try again";
+
+    private final Host host;
+    private final Executors executors;
+    private final Lane lane;
+    private final Parts parts;
+    private final Part<Datastore> datastore;
+    private final Part<TrustPolicy> trust;
+    private final Part<NamedCluster> cluster;
+    private final Part<ClusterConfig> config;
+    private final PendingRecords pending;
+    private final LastingProblem behind;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
+    private volatile List<RecordListener> listeners = List.of();
+
+    private final RecordFeed feed = new RecordFeed(() -> listeners);
+    private volatile @Nullable RecordReplica replica;
+    private volatile @Nullable String openFailure;
+    private volatile boolean follower;
+    private volatile boolean closed;
+
+    // Confined to the lane.
+    private boolean configured;
+    private @Nullable Dependencies used;
+    private Cancellable reopening = () -> {};
+
+    private record Dependencies(Datastore store, TrustPolicy trust, NamedCluster cluster) {}
+
+    /** Synchronization starts once the datastore, the consensus and the cluster section are available. */
+    @Activate
+    public CrdtRecords(
+            BundleContext context,
+            @Reference(target = "(pinion.host=cluster)") Host host,
+            @Reference Executors executors) {
+        this.host = host;
+        this.executors = executors;
+        lane = executors.lane("consensus.crdt.records", MAX_TASKS);
+        pending = new PendingRecords(lane, this::write);
+        behind = new LastingProblem(BEHIND, BEHIND_PATIENCE, executors);
+        parts = new Parts(context);
+        datastore = parts.of(Datastore.class);
+        trust = parts.of(TrustPolicy.class);
+        cluster = parts.of(NamedCluster.class);
+        config = parts.of(ClusterConfig.class);
+        parts.listen(() -> lane.executeAlways(this::open));
+        lane.executeAlways(this::open);
+    }
+
+    /** The trusted peers may have changed. */
+    @Modified
+    void modified() {
+        RecordReplica running = replica;
+        if (running != null) {
+            running.maintainSoon();
+        }
+    }
+
+    private void open() {
+        Dependencies now = closed ? null : dependencies();
+        if (Objects.equals(now, used)) {
+            return;
+        }
+        RecordReplica old = replica;
+        replica = null;
+        used = null;
+        openFailure = null;
+        reopening.cancel();
+        if (old != null) {
+            old.close();
+        }
+        if (now == null) {
+            return;
+        }
+        try {
+            RecordLog log = new RecordLog(now.store());
+            replica = new RecordReplica(
+                    new RecordSession(lane, log, now.trust(), now.cluster().name(), executors::nanoTime), host, feed);
+            used = now;
+        } catch (RuntimeException e) {
+            openFailure = "the cluster records cannot be opened: " + ClusterException.of(e).getMessage()
+                    + "; check the disk";
+            LOG.warn("{}", openFailure);
+            reopening = lane.schedule(REOPEN_DELAY, this::open);
+        }
+    }
+
+    /** Returns null while one is missing, and for a follower, which neither serves nor requests records. */
+    private @Nullable Dependencies dependencies() {
+        // While the cluster section is unavailable, its last value stays in effect.
+        ClusterConfig section = config.now();
+        if (section != null) {
+            follower = section.settings().followerMode();
+            configured = true;
+        }
+        if (!configured || follower) {
+            return null;
+        }
+        Datastore store = datastore.now();
+        TrustPolicy policy = trust.now();
+        NamedCluster named = cluster.now();
+        return store == null || policy == null || named == null ? null : new Dependencies(store, policy, named);
+    }
+
+    private void write(List<RecordChange> changes) {
+        RecordReplica running = replica;
+        if (running == null) {
+            throw PendingRecords.stopping();
+        }
+        running.write(changes, executors.clock().millis());
+    }
+
+    @Override
+    protected Datastore store() {
+        return datastore.get();
+    }
+
+    @Override
+    protected CompletionStage<Void> replicate(RecordChange change) {
+        return pending.submit(change);
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        RecordReplica running = replica;
+        if (running == null) {
+            return Optional.of(follower ? FOLLOWER : Objects.requireNonNullElse(openFailure, STARTING));
+        }
+        return Optional.ofNullable(running.status().distrust());
+    }
+
+    @Override
+    public List<Problem> problems() {
+        RecordReplica running = replica;
+        return behind.look(running == null ? openFailure : running.status().failure());
+    }
+
+    @Override
+    public List<Figure> figures() {
+        RecordReplica running = replica;
+        List<Figure> figures = new ArrayList<>(feed.figures(this));
+        figures.add(Figure.gauge(
+                "pinion_records_sources",
+                "Peers from which this peer receives cluster records",
+                running == null ? 0 : running.status().following()));
+        return figures;
+    }
+
+    /** Sets the listeners in tests; in a running peer the framework injects them. */
+    void setListeners(List<RecordListener> some) {
+        listeners = List.copyOf(some);
+    }
+
+    /** Writes what is queued, and ends all streams. */
+    @Deactivate
+    public void close() {
+        closed = true;
+        lane.executeAlways(this::open);
+        lane.close();
+        pending.failAll();
+        parts.close();
+    }
+}

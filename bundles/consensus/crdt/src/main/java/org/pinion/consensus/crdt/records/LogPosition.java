@@ -1,0 +1,39 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.nio.ByteBuffer;
+
+/**
+ * How far a peer's change log has been read.
+ *
+ * @param epoch the log's newest epoch at that time; see {@link LogEpochs}
+ * @param sequence the number of the last change that was read
+ */
+record LogPosition(long epoch, long sequence) {
+    static final LogPosition START = new LogPosition(0, 0);
+    static final int BYTES = 2 * Long.BYTES;
+
+    byte[] encode() {
+        return ByteBuffer.allocate(BYTES).putLong(epoch).putLong(sequence).array();
+    }
+
+    /** Throws {@link IllegalArgumentException} if it is malformed. */
+    static LogPosition decode(ByteBuffer in) {
+        if (in.remaining() < BYTES || in.getLong(in.position() + Long.BYTES) < 0) {
+            throw new IllegalArgumentException("the position in the change log is truncated or negative");
+        }
+        return new LogPosition(in.getLong(), in.getLong());
+    }
+}

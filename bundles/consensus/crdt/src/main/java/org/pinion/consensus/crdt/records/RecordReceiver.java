@@ -1,0 +1,232 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.MessageReader;
+import org.pinion.libp2p.api.MessageWriter;
+import org.pinion.libp2p.api.Stream;
+import org.pinion.spi.ClusterException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows the change log of every connected, trusted peer that has one, and merges it. Confined to the lane. */
+final class RecordReceiver {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
+    private static final Duration MAX_SILENCE = RecordProtocol.HEARTBEAT.multipliedBy(2);
+    private static final Duration RETRY_AFTER_FAILURE = Duration.ofSeconds(2);
+    private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(30);
+    private static final int MAX_NAMED = 3;
+
+    private final RecordSession session;
+    private final Host host;
+    private final Consumer<List<RecordChange>> onMerged;
+    private final Map<PeerId, Source> sources = new TreeMap<>();
+    private volatile Status status = new Status(0, null, null);
+
+    /**
+     * The state of the synchronization.
+     *
+     * @param following the number of peers whose log this peer follows
+     * @param distrust why writes would reach no other peer, or null
+     * @param failure why the records of some peers are not received, or null
+     */
+    record Status(int following, @Nullable String distrust, @Nullable String failure) {}
+
+    /** How the last exchange with a peer ended. */
+    private enum Outcome {
+        NONE,
+        FOLLOWING,
+        UNTRUSTED,
+        OTHER_CLUSTER,
+        FAILED
+    }
+
+    RecordReceiver(RecordSession session, Host host, Consumer<List<RecordChange>> onMerged) {
+        this.session = session;
+        this.host = host;
+        this.onMerged = onMerged;
+    }
+
+    /** Thread-safe. */
+    Status status() {
+        return status;
+    }
+
+    /** Opens missing streams and ends silent ones. Returns false if no connected peer has records, trusted or not. */
+    boolean maintain() {
+        Set<PeerId> candidates = new HashSet<>();
+        host.connections().forEach(connection -> candidates.add(connection.remotePeer()));
+        candidates.removeIf(peer -> !host.peerstore().protocols(peer).contains(RecordProtocol.ID));
+        for (PeerId peer : List.copyOf(sources.keySet())) {
+            if (!candidates.contains(peer) || !session.trust().isTrusted(peer)) {
+                Objects.requireNonNull(sources.remove(peer)).disconnect();
+            }
+        }
+        candidates.stream().filter(session.trust()::isTrusted).forEach(peer -> sources.computeIfAbsent(peer, Source::new)
+                .maintain());
+        publishStatus();
+        return !candidates.isEmpty();
+    }
+
+    /** Skips the backoff for a peer that has asked for this peer's records, and so is running and trusts it. */
+    void retry(PeerId peer) {
+        Source source = sources.get(peer);
+        if (source != null && source.attempt == null && source.outcome == Outcome.UNTRUSTED) {
+            source.connect();
+        }
+    }
+
+    void close() {
+        sources.values().forEach(Source::disconnect);
+        sources.clear();
+    }
+
+    private void publishStatus() {
+        int following = with(Outcome.FOLLOWING).size();
+        List<Source> distrusting = with(Outcome.UNTRUSTED);
+        List<Source> failed = with(Outcome.FAILED);
+        status = new Status(
+                following,
+                following > 0 || distrusting.isEmpty()
+                        ? null
+                        : "this peer is not trusted by " + names(distrusting) + " and has no access to cluster records;"
+                                + " use a trusted peer, or add this one to consensus.crdt.trusted_peers there",
+                failed.isEmpty()
+                        ? null
+                        : "this peer cannot receive cluster records from " + names(failed) + ": "
+                                + failed.get(0).failure + "; check the disks and the connection of these peers");
+    }
+
+    private List<Source> with(Outcome outcome) {
+        return sources.values().stream().filter(one -> one.outcome == outcome).toList();
+    }
+
+    private static String names(List<Source> some) {
+        return some.stream().limit(MAX_NAMED).map(one -> one.peer.toString()).collect(Collectors.joining(", "))
+                + (some.size() > MAX_NAMED ? " and " + (some.size() - MAX_NAMED) + " more" : "");
+    }
+
+    private final class Source {
+        private final PeerId peer;
+        private Outcome outcome = Outcome.NONE;
+        private String failure = "";
+        private long lastEventNanos;
+
+        /** The current stream. Callbacks of earlier ones are ignored. */
+        private @Nullable CompletionStage<Stream> attempt;
+
+        Source(PeerId peer) {
+            this.peer = peer;
+        }
+
+        void maintain() {
+            Duration backoff = outcome == Outcome.FAILED ? RETRY_AFTER_FAILURE : RETRY_AFTER_REFUSAL;
+            if (attempt == null && (outcome == Outcome.NONE || session.hasPassed(backoff, lastEventNanos))) {
+                connect();
+            } else if (attempt != null && session.hasPassed(MAX_SILENCE, lastEventNanos)) {
+                failed(attempt, "no response for " + MAX_SILENCE.toSeconds() + " s");
+            }
+        }
+
+        void connect() {
+            CompletionStage<Stream> opening = host.newStream(peer, List.of(RecordProtocol.ID));
+            attempt = opening;
+            lastEventNanos = session.nanos().getAsLong();
+            opening.whenComplete((stream, refused) -> session.lane().executeAlways(() -> {
+                try {
+                    if (refused != null) {
+                        failed(opening, ClusterException.of(refused).getMessage());
+                    } else if (attempt == opening) {
+                        MessageReader reader = new MessageReader(stream, RecordProtocol.MAX_MESSAGE_BYTES);
+                        request(opening, stream, reader, session.log().positionIn(peer));
+                    }
+                } catch (RuntimeException e) {
+                    failed(opening, ClusterException.of(e).getMessage());
+                }
+            }));
+        }
+
+        private void request(CompletionStage<Stream> own, Stream stream, MessageReader reader, LogPosition position) {
+            // A failed write also fails the read.
+            MessageWriter.write(stream, new RecordProtocol.Request(position, session.cluster()).encode());
+            session.receive(
+                    reader,
+                    message -> {
+                        LogPosition next = attempt == own ? received(message) : null;
+                        if (next != null) {
+                            request(own, stream, reader, next);
+                        }
+                    },
+                    reason -> failed(own, reason));
+        }
+
+        /** Returns the position to ask for next, or null if the stream has ended. */
+        private @Nullable LogPosition received(byte[] message) {
+            if (!session.trust().isTrusted(peer)) {
+                end(Outcome.NONE);
+                return null;
+            }
+            if (message.length == 1 && message[0] != RecordProtocol.PAGE) {
+                end(message[0] == RecordProtocol.UNTRUSTED ? Outcome.UNTRUSTED : Outcome.OTHER_CLUSTER);
+                return null;
+            }
+            RecordProtocol.Page page = RecordProtocol.Page.decode(message);
+            onMerged.accept(session.log().merge(peer, page));
+            note(Outcome.FOLLOWING);
+            return page.position();
+        }
+
+        private void failed(CompletionStage<Stream> own, String reason) {
+            if (attempt == own) {
+                LOG.debug("stopped receiving records from {}: {}", peer, reason);
+                failure = reason;
+                end(Outcome.FAILED);
+            }
+        }
+
+        private void end(Outcome reason) {
+            disconnect();
+            note(reason);
+        }
+
+        private void note(Outcome now) {
+            lastEventNanos = session.nanos().getAsLong();
+            if (outcome != now) {
+                outcome = now;
+                publishStatus();
+            }
+        }
+
+        void disconnect() {
+            if (attempt != null) {
+                attempt.thenAccept(stream -> stream.reset(Stream.RESET_NONE));
+                attempt = null;
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordFeed;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.HostListener;
+import org.pinion.libp2p.api.PeerInfo;
+import org.pinion.libp2p.api.Registration;
+import org.pinion.libp2p.api.Stream;
+import org.pinion.spi.exec.Cancellable;
+
+/** Keeps this peer's records synchronized with those of the others while it is open. Confined to the lane. */
+final class RecordReplica {
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(5);
+
+    private final RecordSession session;
+    private final Host host;
+    private final RecordFeed feed;
+    private final RecordSender sender;
+    private final RecordReceiver receiver;
+    private final Registration hostEvents;
+    private final AtomicBoolean maintenanceQueued = new AtomicBoolean();
+    private Cancellable timer = () -> {};
+    private boolean closed;
+
+    RecordReplica(RecordSession session, Host host, RecordFeed feed) {
+        this.session = session;
+        this.host = host;
+        this.feed = feed;
+        sender = new RecordSender(session);
+        receiver = new RecordReceiver(session, host, this::changed);
+        host.handle(RecordProtocol.ID, this::accept);
+        hostEvents = host.listen(new HostListener() {
+            @Override
+            public void peerIdentified(PeerInfo info) {
+                maintainSoon();
+            }
+
+            @Override
+            public void peerDisconnected(PeerId peer) {
+                maintainSoon();
+            }
+        });
+        maintainSoon();
+    }
+
+    /** Called on an event loop. */
+    private void accept(Stream stream) {
+        try {
+            session.lane().execute(() -> {
+                if (closed) {
+                    stream.reset(Stream.RESET_NONE);
+                    return;
+                }
+                sender.accept(stream);
+                receiver.retry(stream.remotePeer());
+            });
+        } catch (RejectedExecutionException overloaded) {
+            stream.reset(Stream.RESET_RESOURCE_LIMIT);
+        }
+    }
+
+    /** Thread-safe. */
+    void maintainSoon() {
+        if (maintenanceQueued.compareAndSet(false, true)) {
+            session.lane().executeAlways(this::maintain);
+        }
+    }
+
+    /** The timer runs only while another peer with records is connected. */
+    private void maintain() {
+        maintenanceQueued.set(false);
+        timer.cancel();
+        if (!closed && receiver.maintain()) {
+            timer = session.lane().schedule(MAINTENANCE_INTERVAL, this::maintainSoon);
+            sender.answerWaiting();
+        }
+    }
+
+    /** Writes this peer's own changes durably, and sends them to the peers that wait for changes. */
+    void write(List<RecordChange> changes, long nowMillis) {
+        changed(session.log().write(changes, nowMillis));
+    }
+
+    private void changed(List<RecordChange> changes) {
+        if (!changes.isEmpty()) {
+            sender.answerWaiting();
+            feed.changed(changes);
+        }
+    }
+
+    /** Thread-safe. */
+    RecordReceiver.Status status() {
+        return receiver.status();
+    }
+
+    void close() {
+        closed = true;
+        timer.cancel();
+        hostEvents.close();
+        host.unhandle(RecordProtocol.ID);
+        sender.close();
+        receiver.close();
+    }
+}

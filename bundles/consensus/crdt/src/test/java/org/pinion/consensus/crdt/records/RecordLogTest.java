@@ -1,0 +1,142 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.crdt.MemoryStore;
+import org.pinion.consensus.crdt.TestPeer;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+
+class RecordLogTest {
+    private static final PeerId A = TestPeer.newId();
+    private static final PeerId B = TestPeer.newId();
+
+    private final MemoryStore diskA = new MemoryStore();
+    private final MemoryStore diskB = new MemoryStore();
+    private final RecordLog a = new RecordLog(diskA);
+    private final RecordLog b = new RecordLog(diskB);
+
+    private static RecordChange change(String key, @Nullable String value) {
+        return new RecordChange("t", key, value == null ? null : value.getBytes(StandardCharsets.UTF_8), 0);
+    }
+
+    /** Returns the keys that were sent. */
+    private static List<String> copy(RecordLog from, PeerId source, RecordLog to) {
+        RecordProtocol.Page page = RecordProtocol.Page.decode(from.pageAfter(to.positionIn(source)).encode());
+        to.merge(source, page);
+        return page.changes().stream().map(RecordChange::key).toList();
+    }
+
+    private static @Nullable String value(Datastore disk, String key) {
+        RecordRows.Stored stored = RecordRows.find(disk, change(key, null).name());
+        byte[] value = stored == null ? null : stored.change().value();
+        return value == null ? null : new String(value, StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void onlyWhatChangedIsSentEvenAfterBothPeersRestart() {
+        a.write(List.of(change("x", "1"), change("y", "1"), change("x", "2")), 1);
+        assertThat(copy(a, A, b)).containsExactly("y", "x");
+
+        RecordLog restarted = new RecordLog(diskA);
+        restarted.write(List.of(change("z", "1")), 1);
+        assertThat(copy(restarted, A, new RecordLog(diskB))).containsExactly("z");
+    }
+
+    @Test
+    void aLaterChangeWinsAlthoughItsWallClockIsFarBehind() {
+        a.write(List.of(change("x", "future")), 4_000_000_000_000L);
+        copy(a, A, b);
+        b.write(List.of(change("x", null)), 5);
+        copy(b, B, a);
+        assertThat(value(diskA, "x")).isNull();
+    }
+
+    @Test
+    void concurrentChangesWithEqualClocksConverge() {
+        a.write(List.of(change("x", "a"), change("y", null)), 7);
+        b.write(List.of(change("x", "b"), change("y", "b")), 7);
+        copy(a, A, b);
+        copy(b, B, a);
+        for (Datastore disk : List.of(diskA, diskB)) {
+            assertThat(value(disk, "x")).isEqualTo("b");
+            assertThat(value(disk, "y")).isNull();
+        }
+    }
+
+    @Test
+    void aPeerRestoredFromACopyIsReadFromWhereTheCopyEnds() {
+        a.write(List.of(change("saved", "1")), 1);
+        MemoryStore backup = new MemoryStore();
+        backup.rows(Space.META).putAll(diskA.rows(Space.META));
+        a.write(List.of(change("lost", "1"), change("lost too", "1")), 1);
+        copy(a, A, b);
+
+        RecordLog restored = new RecordLog(backup);
+        restored.write(List.of(change("new", "1")), 1);
+        assertThat(copy(restored, A, b)).containsExactly("new");
+        copy(b, B, restored);
+        assertThat(value(backup, "lost")).isEqualTo("1");
+    }
+
+    @Test
+    void importedRecordsAreSentButDoNotUndoADeletion() {
+        b.write(List.of(change("deleted", null)), 1);
+        WriteBatch imported = new WriteBatch();
+        RecordRows.stage(imported, change("deleted", "old"));
+        RecordRows.stage(imported, change("kept", "old"));
+        diskA.write(imported, Durability.SYNC);
+
+        RecordLog opened = new RecordLog(diskA);
+        copy(opened, A, b);
+        copy(b, B, opened);
+        assertThat(value(diskB, "kept")).isEqualTo("old");
+        assertThat(value(diskB, "deleted")).isNull();
+        assertThat(value(diskA, "deleted")).isNull();
+    }
+
+    @Test
+    void aPageThatTheDiskRefusedIsRequestedAgain() {
+        a.write(List.of(change("x", "1")), 1);
+        diskB.refused = batch -> true;
+        assertThatThrownBy(() -> copy(a, A, b)).hasMessageContaining("disk is full");
+        diskB.refused = batch -> false;
+        assertThat(copy(a, A, b)).containsExactly("x");
+    }
+
+    @Test
+    void aTruncatedPageIsRefused() {
+        a.write(List.of(change("x", "value")), 1);
+        byte[] page = a.pageAfter(LogPosition.START).encode();
+        for (int length = 0; length < page.length; length++) {
+            byte[] cut = Arrays.copyOf(page, length);
+            if (length != 1 + LogPosition.BYTES) {
+                assertThatThrownBy(() -> RecordProtocol.Page.decode(cut)).isInstanceOf(IllegalArgumentException.class);
+            }
+        }
+    }
+}
