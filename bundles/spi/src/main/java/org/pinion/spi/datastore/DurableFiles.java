@@ -24,6 +24,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,6 +64,26 @@ public final class DurableFiles {
                 if (old != null) {
                     Files.setPosixFilePermissions(draft, old.readAttributes().permissions());
                 }
+                content.writeTo(out);
+            }
+            sync(draft);
+            rename(draft, target);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    /** As {@link #replace}, for secrets: only the owner can read the file or its draft, where the file system allows that. */
+    public static void replacePrivately(Path file, Content content) throws IOException {
+        Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+        Path draft = target.resolveSibling(target.getFileName() + ".part");
+        Files.deleteIfExists(draft);
+        try {
+            if (draft.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createFile(
+                        draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft), BUFFER_BYTES)) {
                 content.writeTo(out);
             }
             sync(draft);

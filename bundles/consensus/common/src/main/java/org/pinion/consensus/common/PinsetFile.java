@@ -28,19 +28,32 @@ import org.pinion.spi.state.PinCodec;
  *
  * <pre>
  * | "pinion raft 1\n" | u32 n | n bytes of a pin as protobuf | ... | u32 0 |
+ * | "pinion raft 2\n" | the same | u32 n | n bytes of a {@link RecordChange} | ... | u32 0 |
  * </pre>
+ *
+ * Version 2 adds the cluster records, sorted by name. It is written only where records are in use, because earlier releases
+ * cannot read it.
  */
 public final class PinsetFile {
 
     /** The first bytes of the file, in ASCII. */
     public static final String HEAD = "pinion raft 1\n";
 
+    /** The first bytes of a file that also has records. */
+    public static final String HEAD_WITH_RECORDS = "pinion raft 2\n";
+
     private PinsetFile() {}
 
-    /** Writes the pins of a datastore as they are now, and flushes {@code target}. Blocks on the disk; any thread. */
+    /** Writes the pins and any records of a datastore, and flushes {@code target}. Blocks on the disk; any thread. */
     public static void write(Datastore store, PinCodec codec, OutputStream target) throws IOException {
+        write(store, codec, !RecordRows.isEmpty(store), target);
+    }
+
+    /** As {@link #write(Datastore, PinCodec, OutputStream)}, in version 2 or without the records. */
+    public static void write(Datastore store, PinCodec codec, boolean withRecords, OutputStream target)
+            throws IOException {
         DataOutputStream out = new DataOutputStream(target);
-        out.writeBytes(HEAD);
+        out.writeBytes(withRecords ? HEAD_WITH_RECORDS : HEAD);
         try (Cursor<Row> rows = store.scan(Space.PINS, new byte[0], null)) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 if (isPin(row.value(), codec)) {
@@ -50,7 +63,21 @@ public final class PinsetFile {
             }
         }
         out.writeInt(0);
+        if (withRecords) {
+            writeRecords(store, out);
+        }
         out.flush();
+    }
+
+    private static void writeRecords(Datastore store, DataOutputStream out) throws IOException {
+        try (Cursor<RecordChange> records = RecordRows.records(store)) {
+            for (RecordChange record = records.next(); record != null; record = records.next()) {
+                byte[] bytes = record.encode();
+                out.writeInt(bytes.length);
+                out.write(bytes);
+            }
+        }
+        out.writeInt(0);
     }
 
     /** Listings of the pin set skip a row that cannot be decoded; in the file it would make all other pins unreadable. */

@@ -68,10 +68,10 @@ public final class RaftBackups {
         return folder.resolve(PINS_FILE);
     }
 
-    /** Saves the pins of a datastore as {@code raft.old.0} and returns that folder; empty if there are no pins. */
+    /** Saves the pins and records of a datastore as {@code raft.old.0} and returns that folder; empty if there are none. */
     public Optional<Path> savePins(Datastore store, PinCodec codec) throws IOException {
         try (Cursor<Row> pins = store.scan(Space.PINS, new byte[0], null)) {
-            if (pins.next() == null) {
+            if (pins.next() == null && RecordRows.isEmpty(store)) {
                 return Optional.empty();
             }
         }
@@ -80,7 +80,12 @@ public final class RaftBackups {
         delete(draft);
         try {
             DurableFiles.createDirectories(draft);
-            DurableFiles.replace(draft.resolve(PINS_FILE), out -> PinsetFile.write(store, codec, out));
+            DurableFiles.Content content = out -> PinsetFile.write(store, codec, out);
+            if (RecordRows.isEmpty(store)) {
+                DurableFiles.replace(draft.resolve(PINS_FILE), content);
+            } else {
+                DurableFiles.replacePrivately(draft.resolve(PINS_FILE), content);
+            }
             return Optional.of(rotateIn(draft, ".old."));
         } finally {
             delete(draft);

@@ -44,8 +44,12 @@ public record RecordChange(String table, String key, byte @Nullable [] value, lo
     public static final int MAX_BYTES = OVERHEAD + MAX_NAME_BYTES + ClusterRecords.MAX_VALUE_BYTES;
 
     /** Throws {@link IllegalArgumentException} if the table, key or value is beyond its limit. */
-    public RecordChange {
+    public RecordChange(String table, String key, byte @Nullable [] value, long clock) {
         ClusterRecord.check(table, key, value == null ? 0 : value.length);
+        this.table = table;
+        this.key = key;
+        this.value = value;
+        this.clock = clock;
     }
 
     /** The change of the record with a {@link #name}. */

@@ -51,7 +51,8 @@ public final class RecordFeed {
     /** The metrics that every consensus reports for its records. */
     public List<Figure> figures(ClusterRecords records) {
         return List.of(
-                Figure.counter("pinion_records_changes", "Changes of cluster records applied on this peer", count.sum()),
+                Figure.counter(
+                        "pinion_records_changes", "Changes of cluster records applied on this peer", count.sum()),
                 Figure.gauge(
                         "pinion_records_writable",
                         "1 if this peer can write cluster records",

@@ -210,7 +210,10 @@ public final class RecordRows {
     }
 
     private static byte[] join(byte[] kind, byte[] name) {
-        return ByteBuffer.allocate(kind.length + name.length).put(kind).put(name).array();
+        return ByteBuffer.allocate(kind.length + name.length)
+                .put(kind)
+                .put(name)
+                .array();
     }
 
     private static byte[] ascii(String text) {

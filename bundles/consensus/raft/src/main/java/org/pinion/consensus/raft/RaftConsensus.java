@@ -16,6 +16,7 @@ package org.pinion.consensus.raft;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,12 +34,17 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordFeed;
+import org.pinion.consensus.common.StoredRecords;
 import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.membership.BootstrapJoin;
 import org.pinion.consensus.raft.membership.JoinDecision;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -66,6 +72,8 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -73,7 +81,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pin set replicated with Raft. An operation completes when it is durable on a quorum of the members and applied to
+ * The pin set and the cluster records, replicated with Raft. An operation completes when it is durable on a quorum of the members and applied to
  * this peer's pin set. The engine runs while a datastore and a pin set are available. Every peer that has the cluster
  * secret is trusted.
  */
@@ -84,13 +92,15 @@ import org.slf4j.LoggerFactory;
             Membership.class,
             TrustPolicy.class,
             Quorum.class,
+            ClusterRecords.class,
             ProblemSource.class,
             FigureSource.class
         },
         configurationPid = "org.pinion.consensus.raft",
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
-public final class RaftConsensus implements Consensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
+public final class RaftConsensus extends StoredRecords
+        implements Consensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
 
@@ -117,6 +127,11 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
     private volatile List<PinsetListener> listeners = List.of();
+
+    @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
+    private volatile List<RecordListener> recordListeners = List.of();
+
+    private final RecordFeed recordFeed = new RecordFeed(() -> recordListeners);
 
     /** Raft starts once a datastore, a pin set and the cluster section are available. */
     @Activate
@@ -204,7 +219,8 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
                 return; // The supervision timer tries again.
             }
             RaftNode started = new RaftNode(
-                    new RaftNode.Context(self, new RaftTransport(host, executors), executors, () -> listeners),
+                    new RaftNode.Context(
+                            self, new RaftTransport(host, executors), executors, () -> listeners, recordFeed),
                     settings,
                     now,
                     data,
@@ -234,9 +250,32 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
         return write(running -> running.write(new PinCommand(pin.cid(), null)));
     }
 
-    private CompletionStage<Void> write(Function<RaftNode, CompletionStage<Void>> task) {
+    @Override
+    protected Datastore store() {
+        return datastore.get();
+    }
+
+    @Override
+    protected CompletionStage<Void> replicate(RecordChange change) {
+        return withNode(running -> running.write(new RecordCommand(change)));
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        RaftNode running = node;
+        if (running == null) {
+            return Optional.of("cluster records cannot be written while raft is starting or stopping; try again");
+        }
+        return isFollower() ? Optional.of(FOLLOWER) : running.recordsUnavailable();
+    }
+
+    private boolean isFollower() {
         ClusterConfig config = cluster.now();
-        if (config != null && config.settings().followerMode()) {
+        return config != null && config.settings().followerMode();
+    }
+
+    private CompletionStage<Void> write(Function<RaftNode, CompletionStage<Void>> task) {
+        if (isFollower()) {
             return CompletableFuture.failedFuture(new ClusterException(
                     ErrorCode.FORBIDDEN,
                     "this peer is configured to be in follower mode. Write operations are disabled"));
@@ -287,13 +326,15 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     @Override
     public List<Problem> problems() {
         RaftNode running = node;
-        return running == null ? failures.problems() : running.members().problems();
+        return running == null ? failures.problems() : running.problems();
     }
 
     @Override
     public List<Figure> figures() {
         RaftNode running = node;
-        return running == null ? List.of() : running.figures();
+        List<Figure> figures = new ArrayList<>(running == null ? List.of() : running.figures());
+        figures.addAll(recordFeed.figures(this));
+        return figures;
     }
 
     @Override
@@ -308,8 +349,9 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
     public void distrust(PeerId distrusted) {}
 
     /** Sets the listeners in tests; in a running peer the framework injects them. */
-    void setListeners(List<PinsetListener> some) {
+    void setListeners(List<PinsetListener> some, RecordListener ofRecords) {
         listeners = List.copyOf(some);
+        recordListeners = List.of(ofRecords);
     }
 
     /** Transfers leadership and stops. The data of a removed peer is moved to a backup. */
@@ -344,6 +386,7 @@ public final class RaftConsensus implements Consensus, Membership, TrustPolicy, 
                 used.store().write(batch, Durability.LATER);
                 used.writer().written();
             });
+            new RecordStorage(used, recordFeed).clear(batch -> used.store().write(batch, Durability.LATER));
             used.store().sync();
         } catch (IOException | RuntimeException e) {
             used.writer().discarded();

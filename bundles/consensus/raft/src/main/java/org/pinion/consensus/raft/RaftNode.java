@@ -16,7 +16,9 @@ package org.pinion.consensus.raft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,15 +32,19 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.RaftReadiness;
+import org.pinion.consensus.raft.membership.RecordGate;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
 import org.pinion.consensus.raft.statemachine.PinStateMachine;
 import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
@@ -50,6 +56,7 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +87,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final RatisEngine engine;
     private final LeaderForwarder forwarder;
     private final GroupCommit writes;
+    private final GroupCommit recordWrites;
+    private final RecordGate recordGate;
     private final MemberManager members;
     private final RaftReadiness readiness;
     private final Executors executors;
@@ -97,9 +106,14 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      * @param transport connects to the other peers; the node closes it
      * @param executors provides its threads
      * @param listeners supplies the current listeners for changes of the pin set
+     * @param recordFeed reports changes of the records
      */
     record Context(
-            PeerId self, RaftTransport transport, Executors executors, Supplier<List<PinsetListener>> listeners) {}
+            PeerId self,
+            RaftTransport transport,
+            Executors executors,
+            Supplier<List<PinsetListener>> listeners,
+            RecordFeed recordFeed) {}
 
     /** Starts the engine. */
     RaftNode(Context context, RaftSettings settings, PinStorage storage, DataFolder folder, boolean join)
@@ -113,9 +127,13 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         try {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
-            DataFolder.Start start = join ? folder.join(storage) : folder.open(storage, List.copyOf(founders), this);
+            DataFolder.Start start = join
+                    ? folder.join(storage)
+                    : folder.open(storage, List.copyOf(founders), this, context.recordFeed());
+            RecordStorage records = new RecordStorage(storage, context.recordFeed());
+            recordGate = new RecordGate(self, transport, storage, records, executors);
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout());
-            machine = new PinStateMachine(storage, !start.founders().isEmpty(), this);
+            machine = new PinStateMachine(storage, records, !start.founders().isEmpty(), this);
             engine = RatisEngine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
             lane.close();
@@ -125,7 +143,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         }
         forwarder = new LeaderForwarder(transport, engine);
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
-        members = new MemberManager(self, engine, transport, forwarder, settings, context.executors());
+        recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
+        members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, lane, settings);
         transport.serve(this::handle);
         readiness.check();
@@ -152,8 +171,13 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                 long number = request.getLong();
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
-                PinCommand.decode(ByteBuffer.wrap(entry)); // A malformed entry must never enter the log.
-                yield engine.commit(client, number, entry).thenApply(index -> {
+                // A malformed entry must never enter the log.
+                if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
+                    RecordCommand.decode(ByteBuffer.wrap(entry));
+                } else {
+                    PinCommand.decode(ByteBuffer.wrap(entry));
+                }
+                yield commitAsLeader(client, number, entry).thenApply(index -> {
                     rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
                     scheduleCommitNotice();
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
@@ -162,8 +186,23 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
+            case VOTE -> {
+                recordGate.checkCandidate(sender);
+                yield engine.handle(sender, type, content);
+            }
             default -> engine.handle(sender, type, content);
         };
+    }
+
+    private CompletableFuture<Long> commitAsLeader(UUID client, long number, byte[] entry) {
+        if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
+            try {
+                recordGate.admitRecords(engine::members);
+            } catch (ClusterException refused) {
+                return CompletableFuture.failedFuture(refused);
+            }
+        }
+        return engine.commit(client, number, entry);
     }
 
     /**
@@ -209,6 +248,23 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return writes.submit(change);
     }
 
+    /** Submits a change of a record. */
+    CompletionStage<Void> write(RecordCommand change) {
+        return recordWrites.submit(change);
+    }
+
+    /** Returns why records cannot be written, if there is a reason. */
+    Optional<String> recordsUnavailable() {
+        return recordGate.obstacle(engine.members());
+    }
+
+    /** Returns the current health problems. */
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>(members.problems());
+        problems.addAll(recordGate.problems(engine.members()));
+        return problems;
+    }
+
     @Override
     public @Nullable PeerId leader() {
         return engine.leader();
@@ -217,7 +273,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     @Override
     public CompletionStage<Long> commit(PeerId leader, UUID client, long number, byte[] entry, Duration timeout) {
         return leader.equals(self)
-                ? engine.commit(client, number, entry).thenApply(index -> {
+                ? commitAsLeader(client, number, entry).thenApply(index -> {
                     scheduleCommitNotice();
                     return index;
                 })
@@ -256,11 +312,13 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      */
     void close() {
         writes.stopAccepting();
+        recordWrites.stopAccepting();
         drainWrites();
         members.stepDown();
         readiness.close();
         lane.close(Duration.ofSeconds(2));
         writes.failAll();
+        recordWrites.failAll();
         members.close();
         transport.stopServing(); // Before closing the engine, which would log every request during shutdown.
         stopEngine();
@@ -302,7 +360,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
 
     private void completeWhenIdle(CompletableFuture<Void> idle) {
         lane.executeAlways(() -> {
-            if (writes.isIdle()) {
+            if (writes.isIdle() && recordWrites.isIdle()) {
                 idle.complete(null);
             } else if (!idle.isDone()) {
                 lane.schedule(Duration.ofMillis(5), () -> completeWhenIdle(idle));

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.pinion.config.TestSection;
 import org.pinion.consensus.raft.membership.BootstrapJoin;
 import org.pinion.consensus.raft.storage.PinStorage;
@@ -63,6 +64,7 @@ final class TestPeer implements AutoCloseable {
     private final Host host;
     private final RaftConsensus consensus;
     private final Path folder;
+    private final List<String> changedRecords = new CopyOnWriteArrayList<>();
     private volatile Runnable beforeWrite = () -> {};
     private boolean closed;
 
@@ -96,7 +98,7 @@ final class TestPeer implements AutoCloseable {
                 PeerId.of(key),
                 folder,
                 RaftSettings.of(TestSection.of("consensus.raft", all)));
-        consensus.setListeners(listeners);
+        consensus.setListeners(listeners, (table, name) -> changedRecords.add(name));
         services.put(Datastore.class, new ForwardingDatastore(store) {
             @Override
             public void write(WriteBatch batch, Durability durability) {
@@ -167,6 +169,16 @@ final class TestPeer implements AutoCloseable {
 
     Datastore store() {
         return store;
+    }
+
+    /** The keys of the records of which its listener was notified. */
+    List<String> changedRecords() {
+        return changedRecords;
+    }
+
+    /** From now on the others take it for a release without cluster records. */
+    void hideRecordSupport() {
+        host.unhandle("/pinion/raft-records/1.0.0");
     }
 
     PinState pins() {

@@ -82,7 +82,8 @@ public final class MemoryClusterRecords implements ClusterRecords {
 
     @Override
     public synchronized Optional<byte[]> get(String table, String key) {
-        return Optional.ofNullable(tables.getOrDefault(table, Map.of()).get(key)).map(ClusterRecord::value);
+        return Optional.ofNullable(tables.getOrDefault(table, Map.of()).get(key))
+                .map(ClusterRecord::value);
     }
 
     @Override

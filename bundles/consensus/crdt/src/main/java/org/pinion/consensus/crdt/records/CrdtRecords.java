@@ -152,8 +152,8 @@ public final class CrdtRecords extends StoredRecords implements ProblemSource, F
                     new RecordSession(lane, log, now.trust(), now.cluster().name(), executors::nanoTime), host, feed);
             used = now;
         } catch (RuntimeException e) {
-            openFailure = "the cluster records cannot be opened: " + ClusterException.of(e).getMessage()
-                    + "; check the disk";
+            openFailure = "the cluster records cannot be opened: "
+                    + ClusterException.of(e).getMessage() + "; check the disk";
             LOG.warn("{}", openFailure);
             reopening = lane.schedule(REOPEN_DELAY, this::open);
         }

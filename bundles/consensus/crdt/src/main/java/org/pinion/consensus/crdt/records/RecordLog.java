@@ -203,7 +203,10 @@ final class RecordLog {
 
     private static byte[] logKey(long sequence) {
         byte[] prefix = key("log/");
-        return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(sequence).array();
+        return ByteBuffer.allocate(prefix.length + Long.BYTES)
+                .put(prefix)
+                .putLong(sequence)
+                .array();
     }
 
     private static byte[] key(String name) {

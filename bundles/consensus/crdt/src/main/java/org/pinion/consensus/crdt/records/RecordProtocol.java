@@ -56,7 +56,8 @@ final class RecordProtocol {
 
         static Request decode(byte[] message) {
             ByteBuffer in = ByteBuffer.wrap(message);
-            return new Request(LogPosition.decode(in), StandardCharsets.UTF_8.decode(in).toString());
+            return new Request(
+                    LogPosition.decode(in), StandardCharsets.UTF_8.decode(in).toString());
         }
     }
 

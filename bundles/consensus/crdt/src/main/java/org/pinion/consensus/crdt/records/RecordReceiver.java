@@ -55,7 +55,10 @@ final class RecordReceiver {
      * @param distrust why writes would reach no other peer, or null
      * @param failure why the records of some peers are not received, or null
      */
-    record Status(int following, @Nullable String distrust, @Nullable String failure) {}
+    record Status(
+            int following,
+            @Nullable String distrust,
+            @Nullable String failure) {}
 
     /** How the last exchange with a peer ended. */
     private enum Outcome {
@@ -87,8 +90,9 @@ final class RecordReceiver {
                 Objects.requireNonNull(sources.remove(peer)).disconnect();
             }
         }
-        candidates.stream().filter(session.trust()::isTrusted).forEach(peer -> sources.computeIfAbsent(peer, Source::new)
-                .maintain());
+        candidates.stream()
+                .filter(session.trust()::isTrusted)
+                .forEach(peer -> sources.computeIfAbsent(peer, Source::new).maintain());
         publishStatus();
         return !candidates.isEmpty();
     }

@@ -143,10 +143,15 @@ class CrdtRecordsTest {
     void aNewPeerReceivesManyPagesAndListsTablesAndPrefixes() throws IOException {
         RecordsPeer a = start("a");
         CompletableFuture.allOf(IntStream.range(0, 3000)
-                        .mapToObj(i -> a.records.put("t-" + i % 2, "k" + i, new byte[200]).toCompletableFuture())
+                        .mapToObj(i -> a.records
+                                .put("t-" + i % 2, "k" + i, new byte[200])
+                                .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .join();
-        a.records.put("large", "é", new byte[ClusterRecords.MAX_VALUE_BYTES]).toCompletableFuture().join();
+        a.records
+                .put("large", "é", new byte[ClusterRecords.MAX_VALUE_BYTES])
+                .toCompletableFuture()
+                .join();
         RecordsPeer b = start("b");
         b.connect(a);
         RecordsPeer.await("all records", () -> b.notified.size() == 3001);

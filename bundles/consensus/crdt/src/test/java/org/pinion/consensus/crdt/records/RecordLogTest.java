@@ -46,7 +46,8 @@ class RecordLogTest {
 
     /** Returns the keys that were sent. */
     private static List<String> copy(RecordLog from, PeerId source, RecordLog to) {
-        RecordProtocol.Page page = RecordProtocol.Page.decode(from.pageAfter(to.positionIn(source)).encode());
+        RecordProtocol.Page page =
+                RecordProtocol.Page.decode(from.pageAfter(to.positionIn(source)).encode());
         to.merge(source, page);
         return page.changes().stream().map(RecordChange::key).toList();
     }

@@ -78,20 +78,40 @@ final class RecordsPeer implements TrustPolicy, NamedCluster, AutoCloseable {
     private static ClusterSettings settings(boolean follower) {
         Duration second = Duration.ofSeconds(1);
         return new ClusterSettings(
-                "test", false, List.of(), List.of(), List.of(),
+                "test",
+                false,
+                List.of(),
+                List.of(),
+                List.of(),
                 new ClusterSettings.Connections(400, 100, second),
                 ClusterSettings.Resources.DEFAULT,
                 new ClusterSettings.Pubsub(second, second, 1, 2, 6, false),
-                second, second, second, -1, -1, second, second, second,
-                ClusterSettings.PinOnly.ALL, true, follower, List.of(), "peerstore", List.of());
+                second,
+                second,
+                second,
+                -1,
+                -1,
+                second,
+                second,
+                second,
+                ClusterSettings.PinOnly.ALL,
+                true,
+                follower,
+                List.of(),
+                "peerstore",
+                List.of());
     }
 
     void connect(RecordsPeer other) {
-        host.connect(other.host.id(), other.host.addresses()).toCompletableFuture().join();
+        host.connect(other.host.id(), other.host.addresses())
+                .toCompletableFuture()
+                .join();
     }
 
     void put(String key, String value) {
-        records.put("t", key, value.getBytes(StandardCharsets.UTF_8)).toCompletableFuture().join();
+        records.put("t", key, value.getBytes(StandardCharsets.UTF_8))
+                .toCompletableFuture()
+                .join();
     }
 
     void delete(String key) {

@@ -24,9 +24,12 @@ import java.util.stream.Collectors;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RaftBackups;
+import org.pinion.consensus.common.RecordFeed;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -39,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The folder that holds the log. A log is valid only together with its pin set, so a row in the datastore names the
- * folder that it belongs to. Backups are kept beside it as {@code raft.old.0} and so on and hold only pins. If a backup
+ * folder that it belongs to. Backups are kept beside it as {@code raft.old.0} and so on and hold only pins and records. If a backup
  * is moved into the folder's place, its pins become the initial state of a new cluster.
  */
 public final class DataFolder {
@@ -69,7 +72,8 @@ public final class DataFolder {
     }
 
     /** Recovers the existing log, or starts a new cluster with {@code founders} as its members. */
-    public Start open(PinStorage storage, List<PeerId> founders, SnapshotFile.Listener listener) throws IOException {
+    public Start open(PinStorage storage, List<PeerId> founders, SnapshotFile.Listener listener, RecordFeed feed)
+            throws IOException {
         Start known = known(storage);
         if (known != null) {
             LogRecovery.run(folder, storage);
@@ -88,10 +92,14 @@ public final class DataFolder {
             SnapshotFile.check(restored, storage.codec());
             savePins(storage);
             SnapshotFile.apply(
-                    storage, restored, TermIndex.valueOf(0, 0), PinRemovals.keepingContent(storage), listener);
+                    new RecordStorage(storage, feed),
+                    restored,
+                    TermIndex.valueOf(0, 0),
+                    PinRemovals.keepingContent(storage),
+                    listener);
             LOG.info("restored {} pins from {}", storage.pins().size(), restored);
             Files.delete(restored);
-        } else if (storage.pins().size() == 0 && LogRecovery.hasLog(folder)) {
+        } else if (storage.pins().size() == 0 && RecordRows.isEmpty(storage.store()) && LogRecovery.hasLog(folder)) {
             throw new IOException(
                     "there is a log, but the datastore is empty; if its disk is not mounted, mount it and restart;"
                             + " to start with an empty pin set, run \"state cleanup\"");

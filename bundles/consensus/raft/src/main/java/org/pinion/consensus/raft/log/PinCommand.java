@@ -16,7 +16,9 @@ package org.pinion.consensus.raft.log;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
@@ -34,30 +36,48 @@ import org.pinion.ipld.multiformats.Varint;
  * @param value the pin as {@code PinCodec} encodes it, or null for an unpin
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record PinCommand(Cid cid, byte @Nullable [] value) {
+public record PinCommand(Cid cid, byte @Nullable [] value) implements LogCommand {
     private static final int VERSION = 1;
     private static final int PIN = 1;
     private static final int UNPIN = 2;
     private static final int OVERHEAD = 12;
 
-    /** Returns an upper bound of the encoded size. */
+    @Override
+    public int entryVersion() {
+        return VERSION;
+    }
+
+    @Override
+    public String subject() {
+        return "pin " + cid;
+    }
+
+    @Override
     public int bytes() {
         return OVERHEAD + cid.bytes().length + (value == null ? 0 : value.length);
     }
 
-    public static byte[] encode(List<PinCommand> changes) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(
-                1 + changes.stream().mapToInt(PinCommand::bytes).sum());
-        out.write(VERSION);
-        for (PinCommand change : changes) {
-            out.write(change.value == null ? UNPIN : PIN);
-            out.writeBytes(change.cid.bytes());
-            if (change.value != null) {
-                out.writeBytes(Varint.encode(change.value.length));
-                out.writeBytes(change.value);
-            }
+    @Override
+    public void writeTo(ByteArrayOutputStream out) {
+        out.write(value == null ? UNPIN : PIN);
+        out.writeBytes(cid.bytes());
+        if (value != null) {
+            out.writeBytes(Varint.encode(value.length));
+            out.writeBytes(value);
         }
-        return out.toByteArray();
+    }
+
+    /**
+     * Returns the end of the longest run of changes with distinct CIDs; a batch is staged against the stored state
+     * only.
+     */
+    public static int endOfDistinct(List<PinCommand> changes, int from) {
+        Set<Cid> seen = new HashSet<>();
+        int to = from;
+        while (to < changes.size() && seen.add(changes.get(to).cid())) {
+            to++;
+        }
+        return to;
     }
 
     /**

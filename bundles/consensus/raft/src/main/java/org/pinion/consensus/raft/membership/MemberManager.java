@@ -70,6 +70,7 @@ public final class MemberManager {
 
     private final Executors executors;
     private final RaftHealth health;
+    private final RecordGate records;
     private volatile @Nullable List<PeerId> membersWithoutUs;
     /** The index of the newest configuration that included this peer, or -1. */
     private long memberSince = -1;
@@ -81,8 +82,10 @@ public final class MemberManager {
             RatisEngine engine,
             RaftTransport transport,
             LeaderForwarder redirects,
+            RecordGate records,
             RaftSettings settings,
             Executors executors) {
+        this.records = records;
         this.self = self;
         this.engine = engine;
         this.transport = transport;
@@ -227,7 +230,7 @@ public final class MemberManager {
                     }
                 })
                 .thenCompose(there -> outsideEngineLocks(() -> engine.takeSnapshot(settings.networkTimeout())))
-                .thenCompose(taken -> setMembers(more));
+                .thenCompose(taken -> records.admitMember(peer, () -> setMembers(more)));
     }
 
     private CompletableFuture<Void> setMembers(Collection<PeerId> members) {
@@ -321,6 +324,7 @@ public final class MemberManager {
             MemberStatus view = engine.view();
             transport.protect(without(view.members(), self));
             health.sample(view, engine.highestCommitIndex());
+            records.observe(view.members());
             health.claimedBy(engine.takeForeignLeader());
         }
         if (isMember() && !isRemoved() && (!engine.isAlive() || engine.leader() == null)) {

@@ -13,11 +13,14 @@
  */
 package org.pinion.consensus.raft.snapshot;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -42,6 +45,16 @@ public final class LazySnapshot implements SnapshotInfo {
     /** Returns the path of a snapshot's file. */
     public static Path file(Path folder, TermIndex last) {
         return folder.resolve("pins-" + last.getTerm() + "-" + last.getIndex());
+    }
+
+    /** Lists the files in the state machine's folder, sorted; empty if there is no folder. */
+    public static List<Path> filesIn(@Nullable Path folder) throws IOException {
+        if (folder == null || !Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
     }
 
     /** Parses the term and index from a file's name; returns null if it is not a snapshot. */

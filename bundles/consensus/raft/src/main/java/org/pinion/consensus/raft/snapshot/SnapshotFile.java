@@ -19,13 +19,17 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -33,8 +37,10 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.PinsetFile;
+import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.transport.RaftFrame;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -43,9 +49,10 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.UnpinHolds;
 
 /**
- * Writes, verifies and installs snapshot files, which carry the pin set to a peer that needs entries that were purged
+ * Writes, verifies and installs snapshot files, which carry the pin set and the records to a peer that needs entries that were purged
  * from the log. Pins are sorted by CID and streamed; {@link PinsetFile} defines the format.
  */
 public final class SnapshotFile {
@@ -60,13 +67,13 @@ public final class SnapshotFile {
         void changed(List<PinChange> changes);
     }
 
-    /** Writes all pins to a new file. */
-    public static FileInfo write(PinStorage storage, Path file) throws IOException {
+    /** Writes all pins to a new file, and the records if they are in use. */
+    public static FileInfo write(PinStorage storage, RecordStorage records, Path file) throws IOException {
         MessageDigest md5 = MD5FileUtil.newMD5();
         Files.createDirectories(file.getParent());
         try (OutputStream out =
                 new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), md5), BUFFER_BYTES)) {
-            PinsetFile.write(storage.store(), storage.codec(), out);
+            PinsetFile.write(storage.store(), storage.codec(), records.isInUse(), out);
         }
         return new FileInfo(file.toAbsolutePath(), MD5Hash.newInstance(md5.digest()));
     }
@@ -78,6 +85,7 @@ public final class SnapshotFile {
      */
     public static void check(Path file, PinCodec codec) throws IOException {
         try (DataInputStream in = open(file)) {
+            boolean hasRecords = readHead(in, file);
             Cid before = null;
             for (byte[] bytes = read(in); bytes != null; bytes = read(in)) {
                 Cid cid = codec.decode(bytes).cid();
@@ -85,6 +93,9 @@ public final class SnapshotFile {
                     throw new IOException(file + " is damaged: " + cid + " is out of order");
                 }
                 before = cid;
+            }
+            if (hasRecords) {
+                checkRecords(in, file);
             }
             if (in.read() >= 0) {
                 throw new IOException(file + " is damaged: it has data after its end marker");
@@ -95,26 +106,61 @@ public final class SnapshotFile {
         }
     }
 
+    private static void checkRecords(DataInputStream in, Path file) throws IOException {
+        byte[] before = {};
+        for (byte[] bytes = read(in); bytes != null; bytes = read(in)) {
+            byte[] name = RecordChange.decode(ByteBuffer.wrap(bytes)).name();
+            if (Arrays.compareUnsigned(before, name) >= 0) {
+                throw new IOException(file + " is damaged: a record is out of order");
+            }
+            before = name;
+        }
+    }
+
     private static DataInputStream open(Path file) throws IOException {
-        DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
-        if (!new String(in.readNBytes(PinsetFile.HEAD.length()), StandardCharsets.US_ASCII).equals(PinsetFile.HEAD)) {
-            in.close();
+        return new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+    }
+
+    /** Returns whether records follow the pins. */
+    private static boolean readHead(DataInputStream in, Path file) throws IOException {
+        String head = new String(in.readNBytes(PinsetFile.HEAD.length()), StandardCharsets.US_ASCII);
+        if (!head.equals(PinsetFile.HEAD) && !head.equals(PinsetFile.HEAD_WITH_RECORDS)) {
             throw new IOException(file + " is not a pin set in a format that this version knows");
         }
-        return in;
+        return head.equals(PinsetFile.HEAD_WITH_RECORDS);
+    }
+
+    /** The rest of a checked file; the caller closes the stream. */
+    private static Cursor<RecordChange> records(DataInputStream in) {
+        return new Cursor<>() {
+            @Override
+            public @Nullable RecordChange next() {
+                try {
+                    byte[] bytes = read(in);
+                    return bytes == null ? null : RecordChange.decode(ByteBuffer.wrap(bytes));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     /**
-     * Makes the pin set equal to the file's by writing only the differences. After each batch every pin is in its old
+     * Makes the pin set and the records equal to the file's by writing only the differences. After each batch every pin is in its old
      * or its new state, so the installation can be interrupted and repeated.
      *
      * @param last the last log entry that the snapshot includes
      */
-    public static void apply(PinStorage storage, Path file, TermIndex last, PinRemovals removals, Listener listener)
+    public static void apply(RecordStorage records, Path file, TermIndex last, PinRemovals removals, Listener listener)
             throws IOException {
+        PinStorage storage = removals.storage();
         Batches batches = new Batches(storage, removals, listener);
         try (DataInputStream in = open(file);
                 Cursor<Pin> here = storage.pins().list(null)) {
+            boolean hasRecords = readHead(in, file);
             Pin old = here.next();
             for (byte[] bytes = read(in); bytes != null; bytes = read(in)) {
                 Pin pin = storage.codec().decode(bytes);
@@ -134,6 +180,13 @@ public final class SnapshotFile {
             for (; old != null; old = here.next()) {
                 batches.remove(old);
             }
+            Consumer<WriteBatch> write = batch -> storage.store().write(batch, Durability.LATER);
+            if (hasRecords) {
+                records.install(records(in), write);
+            } else if (removals.hold() == UnpinHolds.Hold.KEPT) {
+                // Only a foreign state is cleared. A leader that was rolled back omits the records of this one.
+                records.clear(write);
+            }
         }
         batches.end(last);
     }
@@ -141,7 +194,7 @@ public final class SnapshotFile {
     private static byte @Nullable [] read(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > RaftFrame.MAX_BYTES) {
-            throw new IOException("a pin of " + length + " bytes, the limit is " + RaftFrame.MAX_BYTES);
+            throw new IOException("an item of " + length + " bytes, the limit is " + RaftFrame.MAX_BYTES);
         }
         return length == 0 ? null : in.readNBytes(length);
     }

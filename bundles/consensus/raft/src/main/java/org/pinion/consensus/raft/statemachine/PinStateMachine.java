@@ -15,17 +15,15 @@ package org.pinion.consensus.raft.statemachine;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -43,10 +41,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.raft.log.LogDirectorySync;
 import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.snapshot.LazySnapshot;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -57,7 +57,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft state machine, which applies committed entries to the pin set. The log is durable first, so the pin set
+ * The Raft state machine, which applies committed entries to the pin set and the records. The log is durable first, so the pin set
  * needs no fsync: after a crash it is at an earlier entry, and the rest is replayed. Taking a snapshot is therefore
  * only an fsync, and a file with all pins is written only when a peer needs one.
  *
@@ -68,6 +68,7 @@ public final class PinStateMachine extends BaseStateMachine {
     private static final long RETRY_MILLIS = 1000;
 
     private final PinStorage storage;
+    private final RecordStorage records;
     private final boolean keepsPins;
     private final Observer observer;
     private final AppliedIndex applied = new AppliedIndex();
@@ -99,7 +100,8 @@ public final class PinStateMachine extends BaseStateMachine {
      * @param keepsPins whether pins that exist without a log become the cluster's initial state; otherwise they are
      *     replaced
      */
-    public PinStateMachine(PinStorage storage, boolean keepsPins, Observer observer) {
+    public PinStateMachine(PinStorage storage, RecordStorage records, boolean keepsPins, Observer observer) {
+        this.records = records;
         this.storage = storage;
         this.keepsPins = keepsPins;
         this.observer = observer;
@@ -161,13 +163,16 @@ public final class PinStateMachine extends BaseStateMachine {
 
     private void load() throws IOException {
         TermIndex last = storage.applied();
-        if (last == null && keepsPins && storage.pins().size() > 0) {
+        if (last == null && keepsPins && (storage.pins().size() > 0 || !records.isEmpty())) {
             last = TermIndex.valueOf(0, 0);
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
             PinStorage.applied(batch, last);
+            records.adopt(batch);
             storage.store().write(batch, Durability.SYNC);
+        } else if (last != null) {
+            records.removeLeftovers();
         }
-        for (Path file : files()) {
+        for (Path file : LazySnapshot.filesIn(folder)) {
             TermIndex sent = LazySnapshot.termIndex(file);
             if (sent != null && (last == null || sent.getIndex() > last.getIndex())) {
                 install(file, sent, last == null || last.getTerm() == 0);
@@ -192,19 +197,9 @@ public final class PinStateMachine extends BaseStateMachine {
         SnapshotFile.check(file, storage.codec());
         PinRemovals removals = gate.enter();
         try {
-            SnapshotFile.apply(storage, file, sent, foreign ? PinRemovals.keepingContent(storage) : removals, observer);
+            SnapshotFile.apply(records, file, sent, foreign ? PinRemovals.keepingContent(storage) : removals, observer);
         } finally {
             gate.leave();
-        }
-    }
-
-    private List<Path> files() throws IOException {
-        Path here = folder;
-        if (here == null || !Files.isDirectory(here)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(here)) {
-            return files.filter(Files::isRegularFile).sorted().toList();
         }
     }
 
@@ -212,21 +207,34 @@ public final class PinStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         TermIndex last = TermIndex.valueOf(entry);
-        List<PinCommand> changes =
-                PinCommand.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+        ByteBuffer data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
         startFromNothing(last);
+        if (RecordCommand.isEntry(data)) {
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+            PinStorage.applied(batch, last);
+            records.apply(batch, RecordCommand.decode(data), this::writeRecords);
+        } else {
+            applyPins(PinCommand.decode(data), last);
+        }
+        reached(last);
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void writeRecords(WriteBatch batch) {
+        write(batch, List.of());
+    }
+
+    private void applyPins(List<PinCommand> changes, TermIndex last) {
         PinRemovals removals = gate.enter();
         try {
             for (int from = 0; from < changes.size(); ) {
-                int to = distinct(changes, from);
+                int to = PinCommand.endOfDistinct(changes, from);
                 apply(changes.subList(from, to), last, to == changes.size(), removals);
                 from = to;
             }
         } finally {
             gate.leave();
         }
-        reached(last);
-        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     @Override
@@ -244,8 +252,11 @@ public final class PinStateMachine extends BaseStateMachine {
         applied.advance(last.getIndex());
     }
 
-    /** A peer that replays the log from its first entry must start with an empty pin set. */
+    /** A peer that replays the log from its first entry must start with an empty state. */
     private void startFromNothing(TermIndex first) {
+        if (first.getIndex() == 0) {
+            records.clear(this::writeRecords);
+        }
         if (first.getIndex() == 0 && storage.pins().size() > 0) {
             gate.enter();
             try {
@@ -254,19 +265,6 @@ public final class PinStateMachine extends BaseStateMachine {
                 gate.leave();
             }
         }
-    }
-
-    /**
-     * Returns the end of the longest run of changes with distinct CIDs; a batch is staged against the stored state
-     * only.
-     */
-    private static int distinct(List<PinCommand> changes, int from) {
-        Set<Object> seen = new HashSet<>();
-        int to = from;
-        while (to < changes.size() && seen.add(changes.get(to).cid())) {
-            to++;
-        }
-        return to;
     }
 
     private void apply(List<PinCommand> changes, TermIndex entry, boolean ends, PinRemovals removals) {
@@ -363,7 +361,7 @@ public final class PinStateMachine extends BaseStateMachine {
             known = new LazySnapshot(last, () -> {
                 try {
                     Path here = Objects.requireNonNull(folder, "not initialized");
-                    FileInfo file = SnapshotFile.write(storage, LazySnapshot.file(here, last));
+                    FileInfo file = SnapshotFile.write(storage, records, LazySnapshot.file(here, last));
                     LOG.info(
                             "sending a snapshot of {} pins, {} bytes, to a peer that is behind",
                             storage.pins().size(),

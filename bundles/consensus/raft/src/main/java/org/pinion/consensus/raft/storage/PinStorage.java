@@ -86,6 +86,11 @@ public record PinStorage(Datastore store, PinState pins, PinStateWriter writer, 
         batch.put(Space.META, key(name), value);
     }
 
+    /** Stages the deletion of a Raft metadata row. */
+    static void deleteRow(WriteBatch batch, String name) {
+        batch.delete(Space.META, key(name));
+    }
+
     /** Stages the deletion of all Raft metadata. */
     public static void forget(WriteBatch batch) {
         batch.deleteRange(Space.META, key(""), key("~"));

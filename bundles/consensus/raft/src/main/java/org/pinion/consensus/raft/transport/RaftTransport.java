@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,9 @@ import org.pinion.spi.exec.Workers;
  * Thread-safe.
  */
 public final class RaftTransport implements AutoCloseable {
+    /** Only advertised, never used: it says that this peer can apply log entries and snapshots with cluster records. */
+    private static final String RECORDS_PROTOCOL = "/pinion/raft-records/1.0.0";
+
     private static final int THREADS = 16;
     private static final int MAX_QUEUED = 1024;
 
@@ -55,7 +59,17 @@ public final class RaftTransport implements AutoCloseable {
     /** Starts serving requests. */
     public void serve(InboundRequests.Handler knowing) {
         handler = knowing;
+        // First, and removed last, so that no peer sees this one as an earlier release.
+        host.handle(RECORDS_PROTOCOL, Stream::close);
         host.handle(RaftFrame.PROTOCOL, this::accept);
+    }
+
+    /** Whether a peer supports cluster records; empty unless it is connected and runs Raft. */
+    public Optional<Boolean> supportsRecords(PeerId peer) {
+        Set<String> protocols = host.peerstore().protocols(peer);
+        return protocols.contains(RaftFrame.PROTOCOL)
+                ? Optional.of(protocols.contains(RECORDS_PROTOCOL))
+                : Optional.empty();
     }
 
     private void accept(Stream stream) {
@@ -112,6 +126,7 @@ public final class RaftTransport implements AutoCloseable {
         closed = true;
         protect(List.of());
         host.unhandle(RaftFrame.PROTOCOL);
+        host.unhandle(RECORDS_PROTOCOL);
         // Otherwise peers would keep using these streams and never reach an engine that is started later.
         inbound.forEach(stream -> stream.reset(Stream.RESET_NONE));
         channels.values().forEach(PeerChannel::close);

@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.raft.engine.RatisProperties;
-import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -87,7 +87,7 @@ public final class GroupCommit {
         CompletableFuture<Void> applied(long index);
     }
 
-    private record Waiting(PinCommand change, CompletableFuture<Void> done, long since) {}
+    private record Waiting(LogCommand change, CompletableFuture<Void> done, long since) {}
 
     private record Group(
             long number, byte[] entry, List<CompletableFuture<Void>> done, long start, long deadline, int retries) {
@@ -104,13 +104,13 @@ public final class GroupCommit {
         this.nanos = nanos;
     }
 
-    /** Queues a change. Thread-safe. */
-    public CompletionStage<Void> submit(PinCommand change) {
+    /** Queues a change. All changes of one instance must be of one kind. Thread-safe. */
+    public CompletionStage<Void> submit(LogCommand change) {
         int most = RatisProperties.MAX_ENTRY_BYTES / 2;
         if (change.bytes() > most) {
             return failed(
                     ErrorCode.TOO_LARGE,
-                    "pin " + change.cid() + " takes " + change.bytes() + " bytes, the limit is " + most);
+                    change.subject() + " takes " + change.bytes() + " bytes, the limit is " + most);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (queue) {
@@ -185,7 +185,7 @@ public final class GroupCommit {
     }
 
     private @Nullable Group take() {
-        List<PinCommand> changes = new ArrayList<>();
+        List<LogCommand> changes = new ArrayList<>();
         List<CompletableFuture<Void>> done = new ArrayList<>();
         long oldest = 0;
         int bytes = 0;
@@ -206,7 +206,7 @@ public final class GroupCommit {
                 ? null
                 : new Group(
                         ++lastNumber,
-                        PinCommand.encode(changes),
+                        LogCommand.encode(changes),
                         done,
                         nanos.getAsLong(),
                         oldest + settings.waitForLeaderTimeout().toNanos(),

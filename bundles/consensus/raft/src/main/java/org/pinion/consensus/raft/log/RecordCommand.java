@@ -1,0 +1,62 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.log;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.pinion.consensus.common.RecordChange;
+
+/**
+ * One change of a cluster record. Earlier releases cannot apply its entries, so they never share an entry with pins.
+ *
+ * <pre>
+ * entry: | version 2 | {@link RecordChange} | ...
+ * </pre>
+ *
+ * @param change the change; the log orders it, so its clock is unused
+ */
+public record RecordCommand(RecordChange change) implements LogCommand {
+    private static final int VERSION = 2;
+
+    /** Whether an entry holds changes of records. */
+    public static boolean isEntry(ByteBuffer entry) {
+        return entry.hasRemaining() && entry.get(entry.position()) == VERSION;
+    }
+
+    /** Decodes an entry for which {@link #isEntry} holds; throws {@link IllegalArgumentException} if it is malformed. */
+    public static List<RecordChange> decode(ByteBuffer entry) {
+        return RecordChange.decodeAll(entry.position(entry.position() + 1));
+    }
+
+    @Override
+    public int entryVersion() {
+        return VERSION;
+    }
+
+    @Override
+    public String subject() {
+        return "record " + change.table() + "/" + change.key();
+    }
+
+    @Override
+    public int bytes() {
+        return change.bytes();
+    }
+
+    @Override
+    public void writeTo(ByteArrayOutputStream out) {
+        out.writeBytes(change.encode());
+    }
+}

@@ -1,0 +1,126 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
+import org.pinion.datastore.rocksdb.RocksFactory;
+import org.pinion.itests.testkit.Await;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
+
+class RaftRecordsTest {
+    @TempDir
+    Path folder;
+
+    private static void await(String what, BooleanSupplier condition) {
+        Await.until(what, Duration.ofSeconds(30), () -> condition.getAsBoolean() ? "" : "not yet", () -> "");
+    }
+
+    private static void put(TestPeer peer, String key) {
+        await("records can be written", () -> peer.consensus().unavailable().isEmpty());
+        TestCluster.join(peer.consensus().put("t", key, new byte[] {1}).toCompletableFuture());
+    }
+
+    private static List<String> keys(TestPeer peer) {
+        List<String> keys = new ArrayList<>();
+        try (Cursor<ClusterRecord> rows = peer.consensus().scan("t", "")) {
+            for (ClusterRecord row = rows.next(); row != null; row = rows.next()) {
+                keys.add(row.key());
+            }
+        }
+        return keys;
+    }
+
+    @Test
+    void aFollowerWritesThroughTheLeaderUntilAMemberOfAnEarlierReleaseAppears() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            put(b, "one");
+            put(b, "two");
+            TestCluster.join(b.consensus().delete("t", "one").toCompletableFuture());
+            assertThat(keys(b)).containsExactly("two");
+            assertThat(keys(a)).containsExactly("two");
+            assertThat(b.changedRecords()).containsExactly("one", "two", "one");
+
+            b.hideRecordSupport();
+            await("the leader knows", () -> a.consensus().unavailable().isPresent());
+            // The follower sees no obstacle itself, so this refusal is the leader's.
+            assertThatThrownBy(() -> put(b, "three")).hasMessageContaining(b.id() + "] run a release without them");
+            assertThat(keys(a)).containsExactly("two");
+        }
+    }
+
+    @Test
+    void importedRecordsBeginAClusterAndReplaceThoseOfAJoiningPeerWhichKeepsABackup() throws IOException {
+        importRecords("a", "both", "imported");
+        importRecords("b", "both", "foreign");
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            put(a, "written");
+            TestPeer b = cluster.start("b");
+
+            assertThat(keys(b)).containsExactly("both", "imported", "written");
+            assertThat(b.changedRecords()).containsExactlyInAnyOrder("foreign", "imported", "written");
+            b.close();
+        }
+        Path backup = folder.resolve("b/raft.old.0");
+        assertThat(Files.getPosixFilePermissions(backup.resolve("pins")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        Files.move(backup, Files.createDirectories(folder.resolve("c")).resolve("raft"));
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer restored = cluster.start("c");
+            assertThat(keys(restored)).containsExactly("both", "foreign");
+            restored.close();
+            assertThat(keys(cluster.start("c"))).containsExactly("both", "foreign");
+        }
+    }
+
+    @Test
+    void aPeerThatJoinsAClusterWithoutRecordsDropsItsOwn() throws IOException {
+        importRecords("b", "foreign");
+        try (TestCluster cluster = new TestCluster(folder)) {
+            cluster.start("a");
+            assertThat(keys(cluster.start("b"))).isEmpty();
+        }
+    }
+
+    private void importRecords(String peer, String... keys) throws IOException {
+        try (OpenDatastore store = new RocksFactory().open(Files.createDirectories(folder.resolve(peer)), Map.of())) {
+            WriteBatch batch = new WriteBatch();
+            for (String key : keys) {
+                RecordRows.stage(batch, new RecordChange("t", key, new byte[] {1}, 0));
+            }
+            store.write(batch, Durability.SYNC);
+        }
+    }
+}
