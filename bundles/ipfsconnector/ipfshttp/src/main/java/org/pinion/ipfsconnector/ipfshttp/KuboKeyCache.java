@@ -61,7 +61,10 @@ final class KuboKeyCache {
         }
         LOG.info("evicting the {} entries of Kubo's block key cache, so that it overwrites a corrupt block", entries);
         for (long i = 0; i < entries; i++) {
-            byte[] seed = ByteBuffer.allocate(2 * Long.BYTES).putLong(began).putLong(i).array();
+            byte[] seed = ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(began)
+                    .putLong(i)
+                    .array();
             Cid absent = Cid.v1(Cid.RAW, Multihash.sha256(seed));
             // It is a 2Q cache: only a key that is used twice displaces other such keys.
             lookUp(absent);

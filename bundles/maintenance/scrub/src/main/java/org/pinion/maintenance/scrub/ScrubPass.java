@@ -1,0 +1,136 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.scrub;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes the pin set through the {@link PinVerifier} in small steps, and stores its position. Used by the scrub's worker. */
+final class ScrubPass {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.scrub");
+    private static final int PINS_AT_ONCE = 128;
+
+    /** What asking the node whether it holds a pin counts as. */
+    private static final int LOOKUP_COST = 4 << 10;
+
+    private final ScrubServices services;
+    private final ScrubRows rows;
+    private final ScrubProgress progress;
+    private final DamageRepair repair;
+    private final PinVerifier verifier;
+    private final Deque<Pin> upcoming = new ArrayDeque<>();
+    private boolean mayHaveQueued = true;
+
+    /** Loads the stored position; blocks on the disk. */
+    ScrubPass(ScrubServices services, ScrubRows rows) {
+        this.services = services;
+        this.rows = rows;
+        progress = rows.progress();
+        repair = new DamageRepair(services, rows, progress);
+        verifier = new PinVerifier(services, rows, progress, repair);
+    }
+
+    /** Any thread. */
+    ScrubProgress progress() {
+        return progress;
+    }
+
+    /** Any thread. */
+    DamageRepair repair() {
+        return repair;
+    }
+
+    void begin() {
+        progress.begin(services.now());
+        upcoming.clear();
+        verifier.forgetBlocks();
+        checkpoint();
+        LOG.info("scrub started");
+        services.publish("scrub.started", Map.of("message", "scrub started"));
+    }
+
+    void checkpoint() {
+        rows.checkpoint(progress, verifier.walk());
+    }
+
+    /** Does a small piece of work, and returns the bytes to pace; -1 if there is nothing to do now. */
+    long step() {
+        if (repair.due().filter(at -> !at.isAfter(services.now())).isPresent()) {
+            mayHaveQueued = true;
+            repair.retryNext();
+            checkpoint();
+            return PinVerifier.MIN_BLOCK_COST;
+        }
+        ResumableWalk walk = verifier.walk();
+        if (walk != null) {
+            long repaired = progress.repaired.get();
+            long cost = verifier.verifyNext(walk);
+            if (progress.repaired.get() != repaired) {
+                checkpoint();
+            }
+            return cost;
+        }
+        Cid queued = mayHaveQueued ? rows.takeQueued() : null;
+        mayHaveQueued = queued != null;
+        if (queued != null) {
+            verifier.forgetBlocks();
+            services.pins().get().get(queued).ifPresent(verifier::begin);
+        } else if (progress.running) {
+            nextPin();
+        } else {
+            verifier.forgetBlocks();
+            return -1;
+        }
+        return LOOKUP_COST;
+    }
+
+    private void nextPin() {
+        if (upcoming.isEmpty()) {
+            try (Cursor<Pin> pins = services.pins().get().list(progress.position)) {
+                for (Pin pin = pins.next(); pin != null && upcoming.size() < PINS_AT_ONCE; pin = pins.next()) {
+                    upcoming.add(pin);
+                }
+            }
+        }
+        Pin pin = upcoming.peek();
+        if (pin == null) {
+            finish();
+            return;
+        }
+        verifier.begin(pin);
+        progress.position = upcoming.remove().cid();
+        progress.examined.incrementAndGet();
+    }
+
+    private void finish() {
+        PinState pins = services.pins().get();
+        rows.deleteVerified(cid -> !pins.contains(cid));
+        progress.finished = services.now();
+        progress.running = false;
+        checkpoint();
+        long repaired = progress.repaired.get();
+        String message = "scrub finished: " + progress.pins + " pins and " + progress.blocks + " blocks read; "
+                + (repaired + repair.unrepaired()) + " damaged, " + repaired + " repaired; " + progress.skipped
+                + " pins skipped";
+        LOG.info("{}", message);
+        services.publish("scrub.finished", Map.of("message", message));
+    }
+}
