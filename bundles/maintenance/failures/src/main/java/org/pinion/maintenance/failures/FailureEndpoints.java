@@ -1,0 +1,280 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.failures;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.failures.CopyInspector.Copy;
+import org.pinion.maintenance.failures.FailedPin.PeerFailure;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+
+/** The routes and commands for failed pins. All responses are streamed. */
+final class FailureEndpoints implements EndpointProvider {
+    private static final int CONFLICT = 409;
+    private static final ApiSchema REASONS = ApiSchema.choice(
+            Arrays.stream(FailureReason.values()).map(FailureReason::code).toArray(String[]::new));
+    private static final Parameter REASON =
+            Parameter.query("reason", REASONS, "Only the pins that failed for this reason on some peer");
+    private static final Parameter CID = Parameter.query("cid", ApiSchema.STRING, "The CID of one failed pin");
+    private static final ApiSchema PEER = ApiSchema.OBJECT
+            .field("peer", ApiSchema.STRING)
+            .field("peername", ApiSchema.STRING)
+            .field("reason", REASONS)
+            .field("error", ApiSchema.STRING)
+            .field("attempts", ApiSchema.INTEGER)
+            .field("since", ApiSchema.TIME)
+            .named("PeerPinFailure");
+    private static final ApiSchema FAILED = ApiSchema.OBJECT
+            .optionalField("cid", ApiSchema.STRING)
+            .optionalField("name", ApiSchema.STRING)
+            .optionalField("reason", REASONS)
+            .optionalField("error", ApiSchema.STRING)
+            .optionalField("attempts", ApiSchema.INTEGER)
+            .optionalField("since", ApiSchema.TIME)
+            .optionalField("retrying", ApiSchema.BOOLEAN)
+            .optionalField("complete_copies", ApiSchema.INTEGER)
+            .optionalField("peers", ApiSchema.arrayOf(PEER))
+            .optionalField(
+                    "unanswered",
+                    ApiSchema.arrayOf(ApiSchema.STRING).describedAs("Only in the last line, which has no CID"))
+            .field("message", ApiSchema.STRING)
+            .named("FailedPin");
+    private static final ApiSchema OUTCOME = ApiSchema.OBJECT
+            .field("cid", ApiSchema.STRING)
+            .field("done", ApiSchema.BOOLEAN)
+            .field("message", ApiSchema.STRING)
+            .named("FailedPinOutcome");
+
+    private final FailureServices services;
+    private final FailureActions actions;
+
+    FailureEndpoints(FailureServices services) {
+        this.services = services;
+        actions = new FailureActions(services);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        ApiSchema limit = ApiSchema.INTEGER.with("minimum", 0).with("default", 0);
+        return List.of(
+                Endpoint.get("FailedPins", "/failed", "Lists the pins that have failed on some peer")
+                        .tag("maintenance")
+                        .permission(Permission.READ)
+                        .parameters(REASON, Parameter.query("limit", limit, "The most pins to list; 0 lists all"))
+                        .response(Payload.lines(FAILED))
+                        .command(EndpointCommand.of("failed").shownAs("{message}"))
+                        .json(this::list),
+                Endpoint.post("RetryFailedPins", "/failed/retry", "Retries one failed pin, or all of them")
+                        .tag("maintenance")
+                        .permission(Permission.WRITE)
+                        .parameters(CID, REASON)
+                        .response(Payload.lines(OUTCOME))
+                        .command(EndpointCommand.of("failed retry", "cid").shownAs("{message}"))
+                        .json(call -> apply(call, "retried", actions::retry)),
+                Endpoint.post("DropFailedPins", "/failed/drop", "Unpins failed pins of which no peer has a copy")
+                        .tag("maintenance")
+                        .permission(Permission.WRITE)
+                        .parameters(
+                                CID,
+                                REASON,
+                                Parameter.query("all", ApiSchema.BOOLEAN, "Drop all failed pins"),
+                                Parameter.query(
+                                        "force",
+                                        ApiSchema.BOOLEAN,
+                                        "Also drop pins that have a copy, or may have one; this deletes those copies"))
+                        .response(Payload.lines(OUTCOME))
+                        .command(EndpointCommand.of("failed drop", "cid").shownAs("{message}"))
+                        .json(this::drop));
+    }
+
+    private Cursor<Map<String, Object>> list(EndpointCall call) {
+        FailureSurvey survey = FailureSurvey.ofAll(services);
+        long limit = call.integer("limit") == 0 ? Long.MAX_VALUE : call.integer("limit");
+        return new Lines(matching(survey, call).map(this::line), limit, () -> {
+            List<String> names = services.namesOf(survey.unanswered());
+            return names.isEmpty()
+                    ? null
+                    : Map.of(
+                            "unanswered",
+                            names,
+                            "message",
+                            "This list lacks the failures and copies of peers that did not answer: "
+                                    + String.join(", ", names));
+        });
+    }
+
+    private static Cursor<FailedPin> matching(FailureSurvey survey, EndpointCall call) {
+        String reason = call.text("reason");
+        return survey.filter(failed -> reason.isEmpty() || failed.hasReason(reason));
+    }
+
+    private Object drop(EndpointCall call) {
+        boolean one = !call.text("cid").isEmpty();
+        if (one ? call.flag("all") : !call.flag("all") && call.text("reason").isEmpty()) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "name one CID, or give --reason or --all");
+        }
+        boolean force = call.flag("force");
+        return apply(call, "dropped", failed -> actions.drop(failed, force));
+    }
+
+    /** Continues after a pin that fails or is refused, and then ends the stream with an error. */
+    private Object apply(EndpointCall call, String verb, Function<FailedPin, String> action) {
+        if (!call.text("cid").isEmpty()) {
+            FailedPin failed = one(call);
+            return List.of(outcome(failed, true, action.apply(failed)));
+        }
+        FailureSurvey survey = FailureSurvey.ofAll(services);
+        AtomicLong left = new AtomicLong();
+        Cursor<Map<String, Object>> outcomes = matching(survey, call).map(failed -> {
+            try {
+                return outcome(failed, true, action.apply(failed));
+            } catch (ClusterException e) {
+                left.incrementAndGet();
+                return outcome(failed, false, e.getMessage());
+            }
+        });
+        return new Lines(outcomes, Long.MAX_VALUE, () -> {
+            if (left.get() > 0) {
+                throw new HttpStatusException(CONFLICT, left + " of the failed pins could not be " + verb);
+            }
+            if (!survey.unanswered().isEmpty()) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "pins that failed only on these peers were not " + verb + ", because they did not answer: "
+                                + String.join(", ", services.namesOf(survey.unanswered())));
+            }
+            return null;
+        });
+    }
+
+    private FailedPin one(EndpointCall call) {
+        Cid cid = Cid.parse(call.text("cid"));
+        if (!services.pins().get().contains(cid)) {
+            throw new ClusterException(ErrorCode.NOT_FOUND, cid + " is not part of the pin set");
+        }
+        try (Cursor<FailedPin> found = matching(FailureSurvey.of(services, cid), call)) {
+            FailedPin failed = found.next();
+            if (failed == null) {
+                String how = call.text("reason").isEmpty() ? "" : " with the reason " + call.text("reason");
+                throw new HttpStatusException(
+                        CONFLICT,
+                        cid + " has not failed" + how + " on any peer that answered; see \"status " + cid + "\"");
+            }
+            return failed;
+        }
+    }
+
+    private static Map<String, Object> outcome(FailedPin failed, boolean done, String message) {
+        return Map.of("cid", failed.pin().cid().toString(), "done", done, "message", message);
+    }
+
+    private Map<String, Object> line(FailedPin failed) {
+        List<PeerFailure> failures = failed.failures();
+        PeerFailure main = failed.main();
+        String name = failed.pin().options().name();
+        int attempts = failures.stream().mapToInt(PeerFailure::attempts).max().orElse(0);
+        String since = time(failures.get(0).since());
+        boolean retrying = failures.stream().anyMatch(PeerFailure::isRetried);
+        int complete = failed.peersWith(Copy.COMPLETE).size();
+        List<String> peers =
+                services.namesOf(failures.stream().map(PeerFailure::peer).toList());
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("cid", failed.pin().cid().toString());
+        line.put("name", name);
+        line.put("reason", main.reason().code());
+        line.put("error", main.error());
+        line.put("attempts", attempts);
+        line.put("since", since);
+        line.put("retrying", retrying);
+        line.put("complete_copies", complete);
+        line.put("peers", failures.stream().map(this::peer).toList());
+        line.put(
+                "message",
+                failed.pin().cid() + (name.isEmpty() ? "" : " | " + oneLine(name)) + " | "
+                        + main.reason().code() + " on "
+                        + String.join(", ", peers) + " | attempts: " + attempts + " since " + since
+                        + " | complete copies: "
+                        + complete + (retrying ? " | retrying" : " | not retried")
+                        + (main.error().isEmpty() ? "" : "\n  " + oneLine(main.error())));
+        return line;
+    }
+
+    private Map<String, Object> peer(PeerFailure failure) {
+        Map<String, Object> peer = new LinkedHashMap<>();
+        peer.put("peer", failure.peer().toString());
+        peer.put("peername", services.names().get().name(failure.peer()));
+        peer.put("reason", failure.reason().code());
+        peer.put("error", failure.error());
+        peer.put("attempts", failure.attempts());
+        peer.put("since", time(failure.since()));
+        return peer;
+    }
+
+    private static String oneLine(String text) {
+        return text.replace('\n', ' ').replace('\r', ' ');
+    }
+
+    private static String time(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** At most {@code left} lines, and then the one that {@code last} returns, if any. */
+    private static final class Lines implements Cursor<Map<String, Object>> {
+        private final Cursor<Map<String, Object>> lines;
+        private final Supplier<@Nullable Map<String, Object>> last;
+        private long left;
+        private boolean ended;
+
+        Lines(Cursor<Map<String, Object>> lines, long left, Supplier<@Nullable Map<String, Object>> last) {
+            this.lines = lines;
+            this.left = left;
+            this.last = last;
+        }
+
+        @Override
+        public @Nullable Map<String, Object> next() {
+            if (ended) {
+                return null;
+            }
+            Map<String, Object> line = left-- > 0 ? lines.next() : null;
+            ended = line == null;
+            return ended ? last.get() : line;
+        }
+
+        @Override
+        public void close() {
+            lines.close();
+        }
+    }
+}

@@ -1,0 +1,218 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.failures;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.failures.FailureRecords.Failure;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.pintracker.PinFailurePolicy;
+import org.pinion.spi.pintracker.StatusListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records this peer's failures, and ends the retries of a pin that has failed for longer than its deadline. The time counts
+ * from the first failure and not from the creation of the pin, so a new holder of an old pin gets the whole time.
+ * Thread-safe.
+ */
+final class PinDeadlines implements PinFailurePolicy, StatusListener, AutoCloseable {
+    static final String METADATA_KEY = "pinion.deadline";
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.failures");
+    private static final int MAX_QUEUED = 1024;
+    private static final Duration FIRST_SWEEP = Duration.ofSeconds(10);
+    private static final Duration LATER_SWEEP = Duration.ofMinutes(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<TrackerStatus> SETTLED =
+            EnumSet.of(TrackerStatus.PINNED, TrackerStatus.REMOTE, TrackerStatus.UNPINNED);
+
+    private final FailureServices services;
+    private final FailureRecords records;
+    private final Lane lane;
+    private final AtomicBoolean sweepWanted = new AtomicBoolean();
+    private volatile Duration defaultDeadline;
+    private volatile boolean closed;
+
+    /** The number of rows, and of those past their deadline; exact once a sweep has counted them. */
+    private final AtomicLong failing = new AtomicLong();
+
+    private final AtomicLong pastDeadline = new AtomicLong();
+    private volatile Instant pastDeadlineSince;
+
+    PinDeadlines(FailureServices services, FailureRecords records, Duration defaultDeadline) {
+        this.services = services;
+        this.records = records;
+        this.defaultDeadline = defaultDeadline;
+        pastDeadlineSince = services.executors().clock().instant();
+        lane = services.executors().lane("maintenance.failures", MAX_QUEUED);
+        sweepAfter(FIRST_SWEEP);
+    }
+
+    void setDefaultDeadline(Duration deadline) {
+        defaultDeadline = deadline;
+    }
+
+    /** The number of pins that this peer no longer retries because of their deadline. */
+    long pastDeadline() {
+        return Math.max(pastDeadline.get(), 0);
+    }
+
+    Instant pastDeadlineSince() {
+        return pastDeadlineSince;
+    }
+
+    @Override
+    public synchronized String review(Pin pin, String error, int attempts) {
+        try {
+            return services.store().now() == null ? error : record(pin, error, attempts);
+        } catch (ClusterException e) {
+            LOG.debug("the failure of {} is not recorded, so it is retried: {}", pin.cid(), e.getMessage());
+            return error;
+        }
+    }
+
+    private String record(Pin pin, String error, int attempts) {
+        Instant now = services.executors().clock().instant();
+        Failure earlier = records.get(pin.cid()).orElse(null);
+        Instant since = earlier == null || attempts <= 1 ? now : earlier.since();
+        Failure failure = new Failure(pin.cid(), since, withDeadline(pin, error, since, now));
+        records.put(failure);
+        boolean wasPast = earlier != null && earlier.isPastDeadline();
+        if (failure.isPastDeadline() && !wasPast) {
+            if (pastDeadline.get() <= 0) {
+                pastDeadlineSince = now;
+            }
+            services.publish(
+                    "failures.deadline", pin.cid(), "pin " + pin.cid() + " is no longer retried: its deadline passed");
+        }
+        count(earlier, -1);
+        count(failure, 1);
+        return failure.error();
+    }
+
+    private String withDeadline(Pin pin, String error, Instant since, Instant now) {
+        String own = pin.options().metadata().get(METADATA_KEY);
+        Duration deadline;
+        try {
+            deadline = own == null ? defaultDeadline : GoDuration.parse(own);
+        } catch (IllegalArgumentException malformed) {
+            return error + " (the pin has no deadline, because its " + METADATA_KEY + " is not a duration such as 24h)";
+        }
+        // Pinning the content again restarts the deadline.
+        Instant pinned = pin.timestamp();
+        Instant start = pinned != null && pinned.isAfter(since) ? pinned : since;
+        if (deadline.compareTo(Duration.ZERO) <= 0
+                || now.isBefore(start.plus(deadline))
+                || PinErrors.isPermanent(error)) {
+            return error;
+        }
+        return PinErrors.DEADLINE_PASSED + ": no longer retried after failing for " + GoDuration.format(deadline)
+                + "; the last error was: " + error;
+    }
+
+    private void count(@Nullable Failure failure, int by) {
+        if (failure != null) {
+            failing.addAndGet(by);
+            pastDeadline.addAndGet(failure.isPastDeadline() ? by : 0);
+        }
+    }
+
+    @Override
+    public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
+        if (failing.get() > 0 && SETTLED.contains(status)) {
+            try {
+                lane.execute(() -> forget(cid));
+            } catch (RejectedExecutionException full) {
+                sweepAfter(LATER_SWEEP);
+            }
+        }
+    }
+
+    private synchronized void forget(Cid cid) {
+        try {
+            records.get(cid).ifPresent(failure -> {
+                records.delete(cid);
+                count(failure, -1);
+            });
+        } catch (ClusterException e) {
+            sweepAfter(LATER_SWEEP);
+        }
+    }
+
+    private void sweepAfter(Duration delay) {
+        if (!closed && !sweepWanted.getAndSet(true)) {
+            lane.executeAlways(() -> lane.schedule(delay, this::sweep));
+        }
+    }
+
+    /** Counts the rows, and deletes those whose pins settled while this component was absent or overloaded. */
+    private void sweep() {
+        sweepWanted.set(false);
+        try {
+            recount();
+            try (Cursor<Failure> all = records.list()) {
+                for (Failure failure = all.next(); failure != null && !closed; failure = all.next()) {
+                    if (SETTLED.contains(status(failure.cid()))) {
+                        forget(failure.cid());
+                    }
+                }
+            }
+        } catch (ClusterException | CompletionException e) {
+            LOG.debug("obsolete failures stay for now: {}", e.getMessage());
+            sweepAfter(LATER_SWEEP);
+        }
+    }
+
+    private synchronized void recount() {
+        try (Cursor<Failure> all = records.list()) {
+            failing.set(0);
+            pastDeadline.set(0);
+            for (Failure failure = all.next(); failure != null; failure = all.next()) {
+                count(failure, 1);
+            }
+        }
+    }
+
+    private TrackerStatus status(Cid cid) {
+        return services.tracker()
+                .call(tracker -> tracker.status(cid))
+                .toCompletableFuture()
+                .orTimeout(STATUS_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join()
+                .status()
+                .status();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        lane.close();
+    }
+}

@@ -1,0 +1,121 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.failures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.pinion.config.TestSection;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.pintracker.PinErrors;
+
+class PinDeadlinesTest {
+    private static final String ERROR = "no block was received (pin_timeout)";
+
+    private final ManualExecutors executors = new ManualExecutors();
+    private final TestServices services = new TestServices();
+    private final Pin pin = TrackerFakes.everywhere(1);
+
+    private FailuresComponent start(Map<String, ?> settings) {
+        if (services.part(Datastore.class).now() == null) {
+            services.put(Datastore.class, new TrackerFakes.Store());
+        }
+        return new FailuresComponent(
+                services.context(),
+                TestSection.of("maintenance.failures", settings),
+                executors,
+                TrackerFakes.secrets());
+    }
+
+    private void pass(int hours) {
+        executors.setClock(Duration.ofHours(hours));
+    }
+
+    private Pin withDeadline(String deadline) {
+        return pin.withOptions(PinOptions.builder()
+                .metadata(Map.of("pinion.deadline", deadline))
+                .build());
+    }
+
+    @Test
+    void thereIsNoDeadlineByDefault() {
+        FailuresComponent failures = start(Map.of());
+        failures.review(pin, ERROR, 1);
+        pass(10_000);
+        assertThat(failures.review(pin, ERROR, 2)).isEqualTo(ERROR);
+    }
+
+    @Test
+    void theDeadlineCountsFromTheFirstFailureAcrossRestarts() {
+        pass(1000);
+        FailuresComponent failures = start(Map.of("deadline", "2h"));
+        assertThat(failures.review(pin, ERROR, 1)).isEqualTo(ERROR);
+        pass(1);
+        assertThat(failures.review(pin, ERROR, 2)).isEqualTo(ERROR);
+
+        failures.close();
+        failures = start(Map.of("deadline", "2h"));
+        pass(1);
+        assertThat(failures.review(pin, ERROR, 3))
+                .matches(PinErrors::isPermanent)
+                .contains("2h0m0s")
+                .endsWith(ERROR);
+        assertThat(failures.problems()).extracting(Problem::code).containsExactly("pins-past-deadline");
+    }
+
+    @Test
+    void aSuccessEndsTheProblemAndALaterFailureGetsTheWholeTime() {
+        FailuresComponent failures = start(Map.of("deadline", "2h"));
+        failures.review(pin, ERROR, 1);
+        pass(3);
+        failures.review(pin, ERROR, 2);
+
+        failures.statusChanged(pin.cid(), TrackerStatus.PINNED, "", 0);
+
+        assertThat(failures.problems()).isEmpty();
+        assertThat(failures.review(pin, ERROR, 1)).isEqualTo(ERROR);
+    }
+
+    @Test
+    void pinningAgainRestartsTheDeadline() {
+        FailuresComponent failures = start(Map.of("deadline", "2h"));
+        failures.review(pin, ERROR, 1);
+        pass(3);
+        assertThat(failures.review(pin.withTimestamp(executors.clock().instant()), ERROR, 2))
+                .isEqualTo(ERROR);
+    }
+
+    @Test
+    void thePinsOwnDeadlineOverridesTheDefault() {
+        FailuresComponent failures = start(Map.of("deadline", "2h"));
+        failures.review(pin, ERROR, 1);
+        pass(1);
+        assertThat(failures.review(withDeadline("30m"), ERROR, 2)).startsWith(PinErrors.DEADLINE_PASSED);
+        pass(100);
+        assertThat(failures.review(withDeadline("0s"), ERROR, 3)).isEqualTo(ERROR);
+        assertThat(failures.review(withDeadline("soon"), ERROR, 4))
+                .startsWith(ERROR)
+                .contains("is not a duration");
+        assertThat(failures.review(pin, "pin too large: 2 MB", 5)).isEqualTo("pin too large: 2 MB");
+    }
+}
