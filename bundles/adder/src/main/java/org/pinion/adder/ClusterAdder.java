@@ -36,6 +36,8 @@ import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
+import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
@@ -66,6 +68,8 @@ public final class ClusterAdder implements Adder {
     /** The blocks of an IPFS node in this process, where there is one. */
     private final Part<NodeBlocks> node;
 
+    private final Part<SizeRecorder> sizes;
+
     /** Adds as this peer. */
     @Activate
     public ClusterAdder(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
@@ -76,6 +80,7 @@ public final class ClusterAdder implements Adder {
         elsewhere = new Elsewhere(parts.of(IpfsBlocks.class), parts.of(IpfsSwarm.class));
         destinations = new Destinations(self, parts, executors);
         node = parts.of(NodeBlocks.class);
+        sizes = parts.of(SizeRecorder.class);
     }
 
     /** Ends dials under way, and who waits for a component. */
@@ -97,14 +102,24 @@ public final class ClusterAdder implements Adder {
                 this::pin,
                 cid -> pinset.get().get(cid).map(Pin::type).orElse(PinType.BAD));
         LastLine lines = new LastLine(output);
-        try (Session session = params.shard()
-                ? new ShardedSession(ports, options, !params.noPin(), lines)
-                : new PlainSession(ports, options, !params.noPin())) {
+        SizeRecorder recorder = sizes.now();
+        try (MeteredSession session = new MeteredSession(
+                params.shard()
+                        ? new ShardedSession(ports, options, !params.noPin(), lines)
+                        : new PlainSession(ports, options, !params.noPin()),
+                recorder == null ? SizeLimit.NONE : recorder.limit(),
+                params)) {
             Roots builder = params.format().equals("car")
                     ? new CarRoots(params, session, lines, this::isHere, elsewhere)
                     : new FileRoots(params, session, lines);
             List<Cid> roots = builder.of(source);
             session.finish(roots);
+            if (recorder != null && !params.noPin()) {
+                PinType type = params.shard() ? PinType.META : PinType.DATA;
+                session.sizes()
+                        .forEach((root, bytes) ->
+                                recorder.measured(new Pin(root, type, List.of(), -1, null, null, options), bytes));
+            }
             lines.finish(session.holders());
             return roots.get(roots.size() - 1);
         }

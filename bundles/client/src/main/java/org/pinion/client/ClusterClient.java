@@ -71,6 +71,11 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
     }
 
     /** The peer that answers. */
+    /** The calls that list pins and statuses with their sizes. They use this client's connections. */
+    public SizeCalls sizes() {
+        return new SizeCalls(http);
+    }
+
     @Override
     public PeerInfo id() {
         return http.one("GET", "/id", PeerRecords::peer);

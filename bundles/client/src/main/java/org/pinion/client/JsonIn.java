@@ -175,13 +175,29 @@ final class JsonIn {
         return token != null && token.isNumeric() ? parser.getDoubleValue() : 0;
     }
 
+    boolean isNull() {
+        return parser.currentToken() == JsonToken.VALUE_NULL;
+    }
+
     boolean bool() {
         return parser.currentToken() == JsonToken.VALUE_TRUE;
     }
 
     Pin pin() throws IOException {
+        return pin(null);
+    }
+
+    /** Reads a pin, and first offers each field that is not null to {@code others}, which may read a number or a boolean. */
+    Pin pin(@Nullable Field others) throws IOException {
         try {
-            return pins.read(parser, null);
+            return pins.read(
+                    parser,
+                    others == null
+                            ? null
+                            : (key, in, options) -> {
+                                others.read(key);
+                                return false;
+                            });
         } catch (IllegalArgumentException e) {
             throw new IOException("the response has an invalid pin: " + e.getMessage(), e);
         }

@@ -34,6 +34,7 @@ import org.pinion.spi.PeerInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.consensus.HistoryReport;
@@ -125,6 +126,24 @@ public final class JsonRenderer {
     /** A status in the shape of IPFS Cluster 0.11. */
     public String oldStatus(GlobalPinInfo info) {
         return document(info, new PinJsonWriter(offsets::of, true)::status);
+    }
+
+    /**
+     * A stored pin with its size.
+     *
+     * @param legacy whether it has the shape of IPFS Cluster 0.11
+     */
+    public String sizedPin(Sized<Pin> pin, boolean legacy) {
+        return document(pin, new PinJsonWriter(offsets::of, legacy)::sizedPin);
+    }
+
+    /**
+     * A status with the size of its pin and the progress of fetches.
+     *
+     * @param legacy whether it has the shape of IPFS Cluster 0.11
+     */
+    public String sizedStatus(Sized<GlobalPinInfo> status, boolean legacy) {
+        return document(status, new PinJsonWriter(offsets::of, legacy)::sizedStatus);
     }
 
     /** Metrics as one array. */

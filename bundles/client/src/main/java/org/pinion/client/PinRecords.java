@@ -15,7 +15,9 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.capacity.FetchProgress;
+import org.pinion.spi.capacity.PinSize;
+import org.pinion.spi.capacity.Sized;
 
 /** Reads pins, statuses and what was added. */
 final class PinRecords {
@@ -36,7 +41,42 @@ final class PinRecords {
         return in.pin();
     }
 
+    /** The fields that a response has only if sizes were requested. */
+    private static final class SizeFields {
+        private final Map<PeerId, FetchProgress> progress = new HashMap<>();
+        private long bytes = -1;
+        private boolean estimated;
+
+        void read(JsonIn in, String field) throws IOException {
+            switch (field) {
+                case "size" -> bytes = in.isNull() ? -1 : in.number();
+                case "size_estimated" -> estimated = in.bool();
+                default -> {}
+            }
+        }
+
+        <T> Sized<T> with(T item) {
+            return new Sized<>(item, bytes < 0 ? null : new PinSize(bytes, estimated), progress);
+        }
+    }
+
+    private record PeerEntry(PeerPinStatus status, @Nullable FetchProgress progress) {}
+
+    static Sized<Pin> sizedPin(JsonIn in) throws IOException {
+        SizeFields size = new SizeFields();
+        return size.with(in.pin(field -> size.read(in, field)));
+    }
+
+    static Sized<GlobalPinInfo> sizedStatus(JsonIn in) throws IOException {
+        SizeFields size = new SizeFields();
+        return size.with(status(in, size));
+    }
+
     static GlobalPinInfo status(JsonIn in) throws IOException {
+        return status(in, new SizeFields());
+    }
+
+    private static GlobalPinInfo status(JsonIn in, SizeFields size) throws IOException {
         var it = new Object() {
             @Nullable
             Cid cid;
@@ -59,8 +99,14 @@ final class PinRecords {
                 case "origins" -> it.origins = in.addresses();
                 case "created" -> it.created = in.time();
                 case "metadata" -> it.metadata = in.texts();
-                case "peer_map" -> it.peers = in.byPeer(() -> peerStatus(in));
-                default -> {}
+                case "peer_map" ->
+                    in.byPeer(() -> peerStatus(in)).forEach((peer, entry) -> {
+                        it.peers.put(peer, entry.status());
+                        if (entry.progress() != null) {
+                            size.progress.put(peer, entry.progress());
+                        }
+                    });
+                default -> size.read(in, field);
             }
         });
         return new GlobalPinInfo(
@@ -73,7 +119,7 @@ final class PinRecords {
                 it.peers);
     }
 
-    private static PeerPinStatus peerStatus(JsonIn in) throws IOException {
+    private static PeerEntry peerStatus(JsonIn in) throws IOException {
         var it = new Object() {
             String name = "";
 
@@ -89,6 +135,8 @@ final class PinRecords {
             String error = "";
             int attempts;
             boolean priority;
+            long fetched = -1;
+            long total;
         };
         in.object(field -> {
             switch (field) {
@@ -100,11 +148,14 @@ final class PinRecords {
                 case "error" -> it.error = in.text();
                 case "attempt_count" -> it.attempts = (int) in.number();
                 case "priority_pin" -> it.priority = in.bool();
+                case "fetched_bytes" -> it.fetched = in.number();
+                case "total_bytes" -> it.total = in.number();
                 default -> {}
             }
         });
-        return new PeerPinStatus(
+        PeerPinStatus status = new PeerPinStatus(
                 it.name, it.ipfs, it.addresses, it.status, it.timestamp, it.error, it.attempts, it.priority);
+        return new PeerEntry(status, it.fetched < 0 ? null : new FetchProgress(it.fetched, it.total));
     }
 
     static AddOutput.Added added(JsonIn in) throws IOException {

@@ -33,6 +33,9 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.RepoGc;
+import org.pinion.spi.capacity.FetchProgress;
+import org.pinion.spi.capacity.PinSize;
+import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.health.ClusterProblem;
 
 /** The text layouts of ctl, character by character those of the reference. Results end in a line break. */
@@ -92,19 +95,45 @@ public final class TextRenderer {
 
     /** Status of a pin: a head and a line per peer. */
     public String status(GlobalPinInfo info) {
+        return status(info, "", Map.of());
+    }
+
+    /** The status of a pin with its size, and the progress of the peers that are fetching it. */
+    public String sizedStatus(Sized<GlobalPinInfo> status) {
+        return status(status.item(), " | Size: " + size(status.size()), status.progress());
+    }
+
+    /** A pin with its size as an eleventh field. */
+    public String sizedPin(Sized<Pin> pin) {
+        return pin(pin.item()).stripTrailing() + " | Size: " + size(pin.size()) + "\n";
+    }
+
+    /** A size such as {@code 1.5 GB}, {@code about 1.5 GB} or {@code unknown}. */
+    public static String size(@Nullable PinSize size) {
+        return size == null ? "unknown" : (size.estimated() ? "about " : "") + bytes(size.bytes());
+    }
+
+    /** Progress such as {@code 30 MB} or {@code 30 MB of 1.5 GB (2%)}. */
+    public static String progress(FetchProgress fetch) {
+        long total = fetch.totalBytes();
+        return bytes(fetch.bytes())
+                + (total <= 0 ? "" : " of " + bytes(total) + " (" + (long) (100.0 * fetch.bytes() / total) + "%)");
+    }
+
+    private String status(GlobalPinInfo info, String size, Map<PeerId, FetchProgress> progress) {
         StringBuilder out = new StringBuilder();
         out.append(info.cid());
         if (!info.name().isEmpty()) {
             out.append(" | ").append(info.name());
         }
-        out.append(":\n");
+        out.append(size).append(":\n");
         info.peers().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().toString()))
-                .forEach(entry -> peerStatus(out, entry));
+                .forEach(entry -> peerStatus(out, entry, progress.get(entry.getKey())));
         return out.toString();
     }
 
-    private void peerStatus(StringBuilder out, Map.Entry<PeerId, PeerPinStatus> entry) {
+    private void peerStatus(StringBuilder out, Map.Entry<PeerId, PeerPinStatus> entry, @Nullable FetchProgress fetch) {
         PeerPinStatus status = entry.getValue();
         String name = status.peername().isEmpty() ? entry.getKey().toString() : status.peername();
         out.append("    > ").append(padded(name, PEERNAME_COLUMNS)).append(" : ");
@@ -114,7 +143,11 @@ public final class TextRenderer {
         }
         out.append(" | ").append(rfc3339(status.timestamp()));
         out.append(" | Attempts: ").append(status.attemptCount());
-        out.append(" | Priority: ").append(status.priorityPin()).append('\n');
+        out.append(" | Priority: ").append(status.priorityPin());
+        if (fetch != null) {
+            out.append(" | Fetched: ").append(progress(fetch));
+        }
+        out.append('\n');
     }
 
     private String rfc3339(@Nullable Instant when) {

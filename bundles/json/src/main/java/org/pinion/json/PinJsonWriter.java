@@ -24,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.GlobalPinInfo;
@@ -32,6 +33,9 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.capacity.FetchProgress;
+import org.pinion.spi.capacity.PinSize;
+import org.pinion.spi.capacity.Sized;
 
 /**
  * Writes pins and their statuses with the keys, the order and the empty values of IPFS Cluster. A writer caches the text
@@ -86,8 +90,32 @@ public final class PinJsonWriter {
 
     /** Writes a pin as one object. The legacy shape is the same in every form. */
     public void pin(JsonGenerator out, Pin pin, PinForm form) throws IOException {
-        PinOptions options = pin.options();
         out.writeStartObject();
+        pinFields(out, pin, form);
+        out.writeEndObject();
+    }
+
+    /** Writes a stored pin as one object, with its size. */
+    public void sizedPin(JsonGenerator out, Sized<Pin> pin) throws IOException {
+        out.writeStartObject();
+        pinFields(out, pin.item(), PinForm.STORED);
+        sizeFields(out, pin.size());
+        out.writeEndObject();
+    }
+
+    private static void sizeFields(JsonGenerator out, @Nullable PinSize size) throws IOException {
+        if (size == null) {
+            out.writeNullField("size");
+            return;
+        }
+        out.writeNumberField("size", size.bytes());
+        if (size.estimated()) {
+            out.writeBooleanField("size_estimated", true);
+        }
+    }
+
+    private void pinFields(JsonGenerator out, Pin pin, PinForm form) throws IOException {
+        PinOptions options = pin.options();
         key(out, REPLICATION_FACTOR_MIN).writeNumber(options.replicationMin());
         key(out, REPLICATION_FACTOR_MAX).writeNumber(options.replicationMax());
         key(out, NAME).writeString(GoJson.wellFormed(options.name()));
@@ -110,7 +138,6 @@ public final class PinJsonWriter {
         if (!legacy) {
             values.time(key(out, TIMESTAMP), pin.timestamp());
         }
-        out.writeEndObject();
     }
 
     private static boolean isPlain(PinOptions options) {
@@ -163,6 +190,20 @@ public final class PinJsonWriter {
     /** Writes the status of a pin on every peer as one object. */
     public void status(JsonGenerator out, GlobalPinInfo info) throws IOException {
         out.writeStartObject();
+        statusFields(out, info, Map.of());
+        out.writeEndObject();
+    }
+
+    /** Writes a status as one object, with the size of the pin and the progress of the peers that are fetching it. */
+    public void sizedStatus(JsonGenerator out, Sized<GlobalPinInfo> status) throws IOException {
+        out.writeStartObject();
+        statusFields(out, status.item(), status.progress());
+        sizeFields(out, status.size());
+        out.writeEndObject();
+    }
+
+    private void statusFields(JsonGenerator out, GlobalPinInfo info, Map<PeerId, FetchProgress> progress)
+            throws IOException {
         values.cid(key(out, CID), info.cid());
         if (!legacy) {
             boolean unknown = info.created() == null;
@@ -180,9 +221,15 @@ public final class PinJsonWriter {
                 key(out, PEER).writeString(values.text(entry.getKey()));
             }
             peerStatus(out, entry.getValue());
+            FetchProgress fetch = progress.get(entry.getKey());
+            if (fetch != null) {
+                out.writeNumberField("fetched_bytes", fetch.bytes());
+                if (fetch.totalBytes() > 0) {
+                    out.writeNumberField("total_bytes", fetch.totalBytes());
+                }
+            }
             out.writeEndObject();
         }
-        out.writeEndObject();
         out.writeEndObject();
     }
 

@@ -27,6 +27,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
@@ -50,12 +51,14 @@ final class PinRoutes implements AutoCloseable {
     private final Semaphore readingAhead = new Semaphore(MOST_READ_AHEAD);
     private final Part<Pinset> pinset;
     private final Part<PinIndexes> indexes;
+    private final Part<SizeReports> sizes;
     private final Executors executors;
     private final PinDispatcher dispatcher;
 
     PinRoutes(Parts parts, Executors executors) {
         pinset = parts.of(Pinset.class);
         indexes = parts.of(PinIndexes.class);
+        sizes = parts.of(SizeReports.class);
         this.executors = executors;
         dispatcher = new PinDispatcher(executors, this::pin);
     }
@@ -75,12 +78,13 @@ final class PinRoutes implements AutoCloseable {
                                 ApiSchema.STRING,
                                 "Pin types, separated by commas: pin, meta-pin, clusterdag-pin, shard-pin, all"))
                         .parameters(CommonParameters.LISTING)
+                        .parameters(SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.PIN))
                         .raw(this::list),
                 Endpoint.get("Allocation", "/allocations/{hash}", "Returns one pin of the pin set")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
-                        .parameters(CommonParameters.HASH)
+                        .parameters(CommonParameters.HASH, SizeLookup.PARAMETER)
                         .response(Payload.json(Schemas.PIN))
                         .raw(this::one));
     }
@@ -124,13 +128,14 @@ final class PinRoutes implements AutoCloseable {
         Exchange.Request request = exchange.request();
         Set<PinType> types = Listing.types("filter", request.parameter("filter"));
         Listing listing = Listing.of(request);
+        SizeLookup lookup = SizeLookup.of(exchange, sizes);
         Cursor<Pin> pins = select(listing);
         Cursor<Pin> wanted = types.isEmpty() ? pins : pins.filter(pin -> types.contains(pin.type()));
         return Replies.lines(
                 executors,
                 exchange,
                 new ReadAhead<>(listing.limited(wanted), executors, readingAhead),
-                (out, pin) -> JsonRecords.pin(out, pin, false));
+                SizeLookup.pins(lookup));
     }
 
     /** The pins that meet the conditions of a list, from its start on, without its limit. */
@@ -145,7 +150,8 @@ final class PinRoutes implements AutoCloseable {
         Pin pin = pinset.get()
                 .get(cid)
                 .orElseThrow(() -> new ClusterException(ErrorCode.NOT_FOUND, "pin is not part of the pinset"));
-        return Replies.document(exchange, 200, out -> JsonRecords.pin(out, pin, false));
+        SizeLookup lookup = SizeLookup.of(exchange, sizes);
+        return Replies.document(exchange, 200, out -> SizeLookup.pins(lookup).accept(out, pin));
     }
 
     private CompletionStage<Void> pin(Exchange exchange) {

@@ -74,6 +74,9 @@ final class Schemas {
             .field("max_depth", INTEGER)
             .field("reference", CID.orNull())
             .field("timestamp", TIME)
+            .optionalField(
+                    "size", INTEGER.orNull().describedAs("With size=true: the bytes of one copy; null if unknown"))
+            .optionalField("size_estimated", BOOLEAN)
             .named("Pin");
     static final ApiSchema STATUS = choice(
                     "undefined",
@@ -98,6 +101,10 @@ final class Schemas {
             .field("error", STRING)
             .field("attempt_count", INTEGER)
             .field("priority_pin", BOOLEAN)
+            .optionalField(
+                    "fetched_bytes",
+                    INTEGER.describedAs("With size=true: the bytes so far, while the peer is fetching"))
+            .optionalField("total_bytes", INTEGER.describedAs("The bytes that the fetch expects, if known"))
             .named("PinInfoShort");
     static final ApiSchema GLOBAL_PIN_INFO = OBJECT.field("cid", CID)
             .field("name", STRING)
@@ -106,6 +113,9 @@ final class Schemas {
             .field("created", TIME)
             .field("metadata", METADATA)
             .field("peer_map", mapOf(PIN_INFO_SHORT))
+            .optionalField(
+                    "size", INTEGER.orNull().describedAs("With size=true: the bytes of one copy; null if unknown"))
+            .optionalField("size_estimated", BOOLEAN)
             .named("GlobalPinInfo");
     static final ApiSchema ADDED_OUTPUT = OBJECT.field("name", STRING)
             .field("cid", CID.orNull())

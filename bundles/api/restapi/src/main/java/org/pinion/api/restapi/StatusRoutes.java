@@ -29,6 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.StatusFilter;
+import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
@@ -52,12 +53,14 @@ final class StatusRoutes {
 
     private final Part<PinStatuses> statuses;
     private final Part<PinReconciler> reconciler;
+    private final Part<SizeReports> sizes;
     private final PinRoutes pins;
     private final Executors executors;
 
     StatusRoutes(Parts parts, PinRoutes pins, Executors executors) {
         statuses = parts.of(PinStatuses.class);
         reconciler = parts.of(PinReconciler.class);
+        sizes = parts.of(SizeReports.class);
         this.pins = pins;
         this.executors = executors;
     }
@@ -101,6 +104,7 @@ final class StatusRoutes {
                                         ApiSchema.STRING,
                                         "Only these CIDs, separated by commas; other filters are ignored"))
                         .parameters(CommonParameters.LISTING)
+                        .parameters(SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::all),
                 Endpoint.post("Recover", "/pins/{hash}/recover", "Retries a failed pin or unpin")
@@ -118,7 +122,7 @@ final class StatusRoutes {
                 Endpoint.get("Status", "/pins/{hash}", "Returns the status of one CID")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
-                        .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
+                        .parameters(CommonParameters.HASH, CommonParameters.LOCAL, SizeLookup.PARAMETER)
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::one));
     }
@@ -126,9 +130,10 @@ final class StatusRoutes {
     private CompletionStage<Void> all(Exchange exchange) {
         Exchange.Request request = exchange.request();
         boolean local = PinParameters.local(request);
+        SizeLookup lookup = SizeLookup.of(exchange, sizes);
         String cids = request.parameter("cids");
         if (!cids.isEmpty()) {
-            return some(exchange, cids, local);
+            return some(exchange, cids, local, lookup);
         }
         String text = request.parameter("filter");
         StatusFilter filter = StatusFilter.parse(text);
@@ -141,7 +146,7 @@ final class StatusRoutes {
         Cursor<GlobalPinInfo> infos = listing.selects() || (listing.isPaged() && filter.bits() == 0)
                 ? new Statuses(pins.select(listing), ask(local), filter)
                 : all(local, filter, listing.after());
-        return Replies.lines(executors, exchange, listing.limited(infos), JsonRecords::status);
+        return Replies.lines(executors, exchange, listing.limited(infos), SizeLookup.statuses(lookup));
     }
 
     private Cursor<GlobalPinInfo> all(boolean local, StatusFilter filter, @Nullable Cid after) {
@@ -159,18 +164,25 @@ final class StatusRoutes {
                 : cid -> statuses.call(all -> all.status(cid)).toCompletableFuture();
     }
 
-    private CompletionStage<Void> some(Exchange exchange, String list, boolean local) {
+    private CompletionStage<Void> some(Exchange exchange, String list, boolean local, @Nullable SizeLookup lookup) {
         Deque<Cid> wanted = new ArrayDeque<>();
         for (String text : list.split(",")) {
             wanted.add(PinParameters.cid(text, "error decoding Cid: "));
         }
-        return Replies.lines(executors, exchange, new Several(wanted, ask(local)), JsonRecords::status);
+        return Replies.lines(executors, exchange, new Several(wanted, ask(local)), SizeLookup.statuses(lookup));
     }
 
     private CompletionStage<Void> one(Exchange exchange) {
         Cid cid = PinRoutes.hash(exchange);
+        SizeLookup lookup = SizeLookup.of(exchange, sizes);
         CompletionStage<GlobalPinInfo> status = CallerWaits.during(
                 () -> ask(PinParameters.local(exchange.request())).apply(cid));
+        if (lookup != null) {
+            // The lookup blocks, so it stays on this worker.
+            GlobalPinInfo info = Replies.await(status);
+            return Replies.document(
+                    exchange, 200, out -> SizeLookup.statuses(lookup).accept(out, info));
+        }
         return Replies.later(exchange, status, JsonRecords::status);
     }
 

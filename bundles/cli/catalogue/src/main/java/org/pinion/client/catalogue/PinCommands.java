@@ -34,6 +34,7 @@ import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
 
@@ -151,7 +152,8 @@ final class PinCommands {
         options.add(Option.text("all", "comma-separated types: all, pin, meta-pin, clusterdag-pin, shard-pin", "filter")
                 .such(TYPES));
         options.add(named());
-        options.addAll(ListFormat.options("added", "cid", "expires", "name", "type"));
+        options.add(Option.flag("show the size of each pin", SizeListings.SIZE));
+        options.addAll(ListFormat.options("added", "cid", "expires", "name", SizeListings.SIZE, "type"));
         return new Command<>(
                 "pin ls",
                 List.of(Argument.perhaps("CID", Source.CID)),
@@ -173,7 +175,22 @@ final class PinCommands {
         return Option.text("", "list only the pins with this name", "name", "n");
     }
 
+    private static void listWithSizes(CommandRun call) {
+        ListFormat<Sized<Pin>> format = SizeListings.pins(call, listing(call));
+        if (!call.argument(0).isEmpty()) {
+            format.show(call, SizeListings.calls(call).allocation(call.cid(0)));
+            return;
+        }
+        PinQuery types = PinQuery.ALL.withTypes(types(call));
+        PinQuery query = call.given("name") ? types.withName(call.option("name")) : types;
+        format.showAll(call, SizeListings.calls(call).allocations(query).filter(pin -> query.matches(pin.item())));
+    }
+
     private static void list(CommandRun call) {
+        if (SizeListings.isWanted(call)) {
+            listWithSizes(call);
+            return;
+        }
         if (!call.argument(0).isEmpty()) {
             listing(call).show(call, call.pins().allocation(call.cid(0)));
             return;

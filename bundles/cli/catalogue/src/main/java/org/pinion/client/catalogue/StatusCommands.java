@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import org.pinion.client.SizeCalls;
 import org.pinion.client.TableRows;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
@@ -27,6 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
 
@@ -75,7 +77,8 @@ final class StatusCommands {
         options.add(Option.text("", "comma-separated statuses: " + String.join(", ", words), "filter")
                 .such(List.copyOf(words)));
         options.add(PinCommands.named());
-        options.addAll(ListFormat.options("cid", "created", "name"));
+        options.add(Option.flag("show the size of each pin, and the progress of fetches", SizeListings.SIZE));
+        options.addAll(ListFormat.options("cid", "created", "name", SizeListings.SIZE));
         options.add(Option.flag("refresh the status until interrupted", "watch"));
         options.add(Option.duration("2s", "time between refreshes with --watch", "interval"));
         return new Command<>(
@@ -111,13 +114,41 @@ final class StatusCommands {
         List<Cid> cids = new ArrayList<>();
         call.arguments().forEach(text -> cids.add(call.cid(text)));
         String filter = filter(call);
-        if (call.flag("watch")) {
-            new StatusWatch(call, listing(call), call.duration("interval")).run(() -> ask(call, cids, filter));
+        if (SizeListings.isWanted(call)) {
+            statusWithSizes(call, cids, filter);
+        } else if (call.flag("watch")) {
+            new StatusWatch<>(call, listing(call), info -> new Sized<>(info, null, Map.of()))
+                    .run(() -> ask(call, cids, filter));
         } else if (cids.size() == 1) {
             listing(call).show(call, call.statuses().status(cids.get(0), call.flag("local")));
         } else {
             listing(call).showAll(call, ask(call, cids, filter));
         }
+    }
+
+    private static void statusWithSizes(CommandRun call, List<Cid> cids, String filter) {
+        ListFormat<Sized<GlobalPinInfo>> format = SizeListings.statuses(call, listing(call));
+        if (call.flag("watch")) {
+            new StatusWatch<>(call, format, status -> status).run(() -> askWithSizes(call, cids, filter));
+        } else if (cids.size() == 1) {
+            format.show(call, SizeListings.calls(call).status(cids.get(0), call.flag("local")));
+        } else {
+            format.showAll(call, askWithSizes(call, cids, filter));
+        }
+    }
+
+    private static Cursor<Sized<GlobalPinInfo>> askWithSizes(CommandRun call, List<Cid> cids, String filter) {
+        SizeCalls sizes = SizeListings.calls(call);
+        boolean local = call.flag("local");
+        if (!cids.isEmpty()) {
+            return sizes.statuses(cids, local);
+        }
+        if (!call.given("name")) {
+            return sizes.statusAll(PinQuery.ALL, filter, local);
+        }
+        String name = call.option("name");
+        return sizes.statusAll(PinQuery.ALL.withName(name), filter, local)
+                .filter(status -> status.item().name().equals(name));
     }
 
     private static Cursor<GlobalPinInfo> ask(CommandRun call, List<Cid> cids, String filter) {

@@ -19,18 +19,20 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pinion.client.TerminalText;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
+import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.flow.Cursor;
 
 /**
  * {@code status --watch}: asks again and again. On a terminal the screen shows the latest answer, as much of it as fits;
  * elsewhere an item is printed when it is new or changed. Runs until it is interrupted, or its output is closed.
  */
-final class StatusWatch {
+final class StatusWatch<T> {
     private static final String HOME = "\u001b[H";
     private static final String CLEAR_LINE = "\u001b[K";
     private static final String CLEAR_REST = "\u001b[J";
@@ -38,20 +40,22 @@ final class StatusWatch {
     private static final int MAX_REMEMBERED = 200_000;
 
     private final CommandRun call;
-    private final ListFormat<GlobalPinInfo> listing;
+    private final ListFormat<T> listing;
+    private final Function<T, Sized<GlobalPinInfo>> statusOf;
     private final Duration interval;
     private final Map<String, Integer> shown = new LinkedHashMap<>();
 
-    StatusWatch(CommandRun call, ListFormat<GlobalPinInfo> listing, Duration interval) {
+    StatusWatch(CommandRun call, ListFormat<T> listing, Function<T, Sized<GlobalPinInfo>> statusOf) {
         this.call = call;
         this.listing = listing;
-        this.interval = interval;
+        this.statusOf = statusOf;
+        interval = call.duration("interval");
     }
 
-    void run(Supplier<Cursor<GlobalPinInfo>> ask) {
+    void run(Supplier<Cursor<T>> ask) {
         call.output().endless();
         while (true) {
-            try (Cursor<GlobalPinInfo> rows = ask.get()) {
+            try (Cursor<T> rows = ask.get()) {
                 if (call.output().isTerminal() && !call.encoding().isJson()) {
                     paint(rows);
                 } else {
@@ -63,12 +67,12 @@ final class StatusWatch {
         }
     }
 
-    private void paint(Cursor<GlobalPinInfo> rows) {
+    private void paint(Cursor<T> rows) {
         int room = Math.max(5, call.output().lines()) - 2;
         StringBuilder screen = new StringBuilder();
         long items = 0;
         long hidden = 0;
-        for (GlobalPinInfo row = rows.next(); row != null; row = rows.next()) {
+        for (T row = rows.next(); row != null; row = rows.next()) {
             items++;
             String text = listing.form(call, row);
             int lines = (int) text.lines().count();
@@ -87,11 +91,13 @@ final class StatusWatch {
         call.output().raw(HOME + coloured.replace("\n", CLEAR_LINE + "\n") + CLEAR_REST);
     }
 
-    private void changes(Cursor<GlobalPinInfo> rows) {
-        for (GlobalPinInfo row = rows.next(); row != null; row = rows.next()) {
-            int state = state(row);
-            Integer before = shown.remove(row.cid().toString());
-            shown.put(row.cid().toString(), state);
+    private void changes(Cursor<T> rows) {
+        for (T row = rows.next(); row != null; row = rows.next()) {
+            Sized<GlobalPinInfo> status = statusOf.apply(row);
+            String cid = status.item().cid().toString();
+            int state = Objects.hash(state(status.item()), status.size(), status.progress());
+            Integer before = shown.remove(cid);
+            shown.put(cid, state);
             if (before == null || before != state) {
                 call.print(listing.form(call, row));
             }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -44,6 +45,9 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.PinMeter;
+import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
@@ -57,12 +61,15 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
+import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.StoredBlock;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.tls.SystemTrust;
 
@@ -72,7 +79,8 @@ import org.pinion.spi.tls.SystemTrust;
         configurationPid = IpfsHttp.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
-public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, IpfsRepo, IpfsSwarm, FigureSource {
+public final class IpfsHttp
+        implements IpfsConnector, PinProgress, PinMeter, IpfsScrub, IpfsBlocks, IpfsRepo, IpfsSwarm, FigureSource {
     static final String PID = "org.pinion.ipfsconnector.ipfshttp";
 
     private static final String BUSY = "too many concurrent requests to the IPFS node";
@@ -86,6 +94,7 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
     private static final int MAX_ORIGINS = 10;
 
     private final Parts parts;
+    private final Part<SizeRecorder> sizes;
     private final InformerTicks ticks;
     private final Executors executors;
     /** One for each client, which stops it when it ends. */
@@ -119,7 +128,8 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
             KuboRpc rpc,
             PinCalls pins,
             BlockCalls blocks,
-            NodeCalls node) {}
+            NodeCalls node,
+            ScrubCalls scrub) {}
 
     /** Takes its section of service.json; the node need not run yet. */
     @Activate
@@ -163,6 +173,7 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
         this.authorization = authorization;
         this.tls = tls;
         parts = new Parts(context);
+        sizes = parts.of(SizeRecorder.class);
         disk = new DiskMemory(executors);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
         timers = executors.lane("ipfsconnector.ipfshttp.timers", MAX_TIMERS);
@@ -190,13 +201,16 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
     }
 
     private Calls calls(IpfsHttpSettings settings, Optional<String> header, KuboRpc rpc) {
+        PinCalls pins = new PinCalls(rpc, settings, executors, timers, ticks);
+        BlockCalls blocks = new BlockCalls(rpc, settings, callers);
         return new Calls(
                 settings,
                 header,
                 rpc,
-                new PinCalls(rpc, settings, executors, timers, ticks),
-                new BlockCalls(rpc, settings, callers),
-                new NodeCalls(rpc, settings, executors, this::collected));
+                pins,
+                blocks,
+                new NodeCalls(rpc, settings, executors, this::collected),
+                new ScrubCalls(rpc, settings, pins, blocks, executors));
     }
 
     /** Limits count for the next calls; another node ends those that run, whoever made them tries again. */
@@ -238,7 +252,8 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
                 ? CompletableFuture.completedFuture(null)
                 : connect(origins.subList(0, Math.min(origins.size(), MAX_ORIGINS)));
         pinners.call(BUSY, result, () -> {
-            calls.pins.pin(pin, result);
+            SizeRecorder recorder = sizes.now();
+            calls.pins.pin(pin, recorder == null ? SizeLimit.NONE : recorder.limit(pin), result);
             return null;
         });
         result.whenComplete((none, failure) -> {
@@ -246,6 +261,32 @@ public final class IpfsHttp implements IpfsConnector, PinProgress, IpfsBlocks, I
             disk.ended(failure);
         });
         return result;
+    }
+
+    @Override
+    public CompletableFuture<Long> measure(Pin pin) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        return callers.call(BUSY, result, () -> calls.pins.measure(pin, result));
+    }
+
+    @Override
+    public Map<Cid, Long> fetchedBytes() {
+        return calls.pins.fetchedBytes();
+    }
+
+    @Override
+    public OptionalInt pinnedDepth(Pin pin) {
+        return calls.scrub.pinnedDepth(pin);
+    }
+
+    @Override
+    public StoredBlock readStored(Cid block) {
+        return calls.scrub.readStored(block);
+    }
+
+    @Override
+    public void repairBlock(Cid root, Cid block, byte @Nullable [] goodCopy) {
+        calls.scrub.repairBlock(root, block, goodCopy);
     }
 
     @Override

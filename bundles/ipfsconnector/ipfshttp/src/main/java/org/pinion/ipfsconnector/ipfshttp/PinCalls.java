@@ -24,6 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -46,6 +47,7 @@ final class PinCalls {
     private final Lane timers;
     private final InformerTicks ticks;
     private final Map<Cid, Watchdog> running = new ConcurrentHashMap<>();
+    private final Map<Cid, Long> fetched = new ConcurrentHashMap<>();
 
     PinCalls(KuboRpc rpc, IpfsHttpSettings settings, Executors executors, Lane timers, InformerTicks ticks) {
         this.ticks = ticks;
@@ -59,19 +61,29 @@ final class PinCalls {
      * Pins and returns at the end; {@code result} cancelled before ends the call. What is pinned is not pinned again: the node
      * would first take the pin away, and read all of the content.
      */
-    void pin(Pin pin, CompletableFuture<Void> result) {
+    void pin(Pin pin, SizeLimit limit, CompletableFuture<Void> result) {
         if (status(pin.cid(), pin.maxDepth()).isPinned(pin.maxDepth()) || result.isDone()) {
             return;
         }
         ticks.tick();
         try {
             Cid from = pin.options().pinUpdate();
-            if (from != null && status(from, pin.maxDepth()) == IpfsPinStatus.RECURSIVE) {
+            // pin/update reports no progress, so a limit could not stop it.
+            if (from != null
+                    && limit.equals(SizeLimit.NONE)
+                    && status(from, pin.maxDepth()) == IpfsPinStatus.RECURSIVE) {
                 update(from, pin.cid(), result);
             } else {
-                add(pin, result);
+                add(pin, limit, result);
+            }
+        } catch (ClusterException e) {
+            // The node reports its last progress after it has made the pin, and a complete copy is kept.
+            if (e.code() != ErrorCode.TOO_LARGE
+                    || !status(pin.cid(), pin.maxDepth()).isPinned(pin.maxDepth())) {
+                throw e;
             }
         } finally {
+            fetched.remove(pin.cid());
             ticks.tick();
         }
     }
@@ -84,7 +96,7 @@ final class PinCalls {
         }
     }
 
-    private void add(Pin pin, CompletableFuture<Void> result) {
+    private void add(Pin pin, SizeLimit limit, CompletableFuture<Void> result) {
         Cid cid = pin.cid();
         boolean pinned = false;
         try (KuboRpc.Call call = rpc.call(addCommand(pin), Duration.ZERO);
@@ -101,6 +113,11 @@ final class PinCalls {
                     highest = progress;
                     watchdog.progress();
                 }
+                long bytes = Json.number(step, "Bytes");
+                if (bytes > 0) {
+                    fetched.put(cid, bytes);
+                    limit.check(cid, bytes);
+                }
             }
         }
         if (!pinned) {
@@ -114,6 +131,33 @@ final class PinCalls {
     Duration waits(Cid cid) {
         Watchdog watchdog = running.get(cid);
         return watchdog == null ? Duration.ZERO : watchdog.idle();
+    }
+
+    /** The bytes of each running pin so far; empty for a node whose progress has only the number of blocks. */
+    Map<Cid, Long> fetchedBytes() {
+        return Map.copyOf(fetched);
+    }
+
+    /** The size of a pin, from local blocks only; cancelling {@code result} ends the call. */
+    long measure(Pin pin, CompletableFuture<Long> result) {
+        String cid = pin.cid().toString();
+        String command = pin.maxDepth() == 0
+                ? KuboRpc.command("block/stat", "arg", cid, "offline", "true")
+                : KuboRpc.command("dag/stat", "arg", cid, "offline", "true", "progress", "false");
+        try (KuboRpc.Call call = rpc.call(command, Duration.ZERO)) {
+            result.whenComplete((bytes, failure) -> {
+                if (result.isCancelled()) {
+                    call.abort(new ClusterException(ErrorCode.UNAVAILABLE, "measuring " + cid + " was cancelled"));
+                }
+            });
+            Map<String, Object> stat = call.only();
+            // Kubo omits a total of 0. Its older versions, and block/stat, call the field Size.
+            long bytes = Json.number(stat, stat.containsKey("Size") ? "Size" : "TotalSize");
+            if (bytes < 0 || !(stat.containsKey("Size") || stat.containsKey("DagStats"))) {
+                throw new ClusterException(ErrorCode.INTERNAL, "the IPFS node reported no valid size for " + cid);
+            }
+            return bytes;
+        }
     }
 
     /** Whether the node has the block itself. */

@@ -42,12 +42,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.TestSection;
 import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.itests.testkit.RecordedKubo;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -63,6 +67,7 @@ class RealKuboTest {
     Path folder;
 
     private final ExecutorsComponent executors = new ExecutorsComponent();
+    private final TestServices services = new TestServices();
     private Process daemon;
     private String api;
     private IpfsHttp ipfs;
@@ -82,7 +87,7 @@ class RealKuboTest {
         }
         api = Files.readString(folder.resolve("repo/api")).strip();
         ipfs = new IpfsHttp(
-                new TestServices().context(),
+                services.context(),
                 TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", api, "pin.timeout", "1s")),
                 executors,
                 Optional.empty(),
@@ -138,6 +143,47 @@ class RealKuboTest {
             Map<String, Object> first = json.next();
             return first == null ? Map.of() : first;
         }
+    }
+
+    @Test
+    void pinsAreMeasuredOfflineAndStoppedAtTheSizeLimit() throws Exception {
+        Block leaf = raw("x".repeat(1000));
+        Block complete = parentOf(leaf.cid(), leaf.cid());
+        Block incomplete = parentOf(leaf.cid(), Cid.parse(MISSING));
+        ipfs.putBlocks(Cursor.of(List.of(leaf, complete, incomplete))).join();
+        Pin whole = Pin.of(complete.cid(), PinOptions.NONE);
+        Pin partial = Pin.of(incomplete.cid(), PinOptions.NONE);
+        Pin direct = Pin.of(
+                incomplete.cid(), PinOptions.builder().mode(PinMode.DIRECT).build());
+
+        assertThat(ipfs.measure(whole).join()).isEqualTo(1000L + complete.data().length);
+        assertThat(ipfs.measure(direct).join()).isEqualTo(incomplete.data().length);
+        assertThatThrownBy(() -> ipfs.measure(partial).join()).hasMessageContaining("offline");
+
+        services.put(SizeRecorder.class, new SizeRecorder() {
+            @Override
+            public SizeLimit limit() {
+                return new SizeLimit(500);
+            }
+
+            @Override
+            public SizeLimit limit(Pin pin) {
+                return limit();
+            }
+
+            @Override
+            public void measured(Pin pin, long bytes) {}
+        });
+        assertThatThrownBy(() -> ipfs.pin(partial).join()).hasMessageContaining("pin too large");
+        assertThat(ipfs.fetchedBytes()).isEmpty();
+        // Kubo has pinned it before its first report.
+        ipfs.pin(whole).join();
+        assertThat(ipfs.pinStatus(whole).join()).isEqualTo(IpfsPinStatus.RECURSIVE);
+    }
+
+    private static Block parentOf(Cid... links) {
+        byte[] data = DagCbor.encodeLinks(List.of(links));
+        return new Block(Cid.v1(Cid.DAG_CBOR, Multihash.sha256(data)), data);
     }
 
     @Test

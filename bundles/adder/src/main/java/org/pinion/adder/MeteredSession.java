@@ -1,0 +1,94 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.adder;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.capacity.SizeLimit;
+
+/** Counts the distinct bytes of each root of an add, and stops the add before a block would exceed the limit. For one thread. */
+final class MeteredSession implements Session {
+    private final Session session;
+    private final SizeLimit limit;
+    private final Map<Cid, Long> sizes = new HashMap<>();
+    private CidSet seen = new CidSet();
+    private long bytes;
+    private int rootsMade;
+    private boolean exact;
+
+    MeteredSession(Session session, SizeLimit limit, AddParams params) {
+        this.session = session;
+        this.limit = limit;
+        // An archive can have more or fewer blocks than its root reaches, and inlined blocks do not pass a session.
+        exact = !params.format().equals("car") && params.inlineLimitBytes() <= 0;
+    }
+
+    @Override
+    public void put(Block block, long cumulativeBytes) throws IOException {
+        boolean full = seen.isFull();
+        exact &= !full;
+        if (full ? !seen.contains(block.cid()) : seen.add(block.cid())) {
+            bytes += block.data().length;
+            limit.check("the added content", bytes);
+        }
+        session.put(block, cumulativeBytes);
+    }
+
+    @Override
+    public void root(Cid cid) throws IOException {
+        session.root(cid);
+        sizes.put(cid, bytes);
+        rootsMade++;
+        seen = new CidSet();
+        bytes = 0;
+    }
+
+    @Override
+    public void finish(List<Cid> roots) throws IOException {
+        // A folder that got more entries after its root was made has its blocks in several counts.
+        exact &= rootsMade == roots.size();
+        session.finish(roots);
+    }
+
+    /** The size of each root after {@link #finish}; empty if the holders have to measure them. */
+    Map<Cid, Long> sizes() {
+        return exact ? sizes : Map.of();
+    }
+
+    @Override
+    public List<PeerId> allocations() {
+        return session.allocations();
+    }
+
+    @Override
+    public List<PeerId> holders() {
+        return session.holders();
+    }
+
+    @Override
+    public boolean takesTreeBlocks() {
+        return session.takesTreeBlocks();
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

@@ -1,0 +1,166 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.sizes;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.capacity.FetchProgress;
+import org.pinion.spi.capacity.PinMeter;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.query.QueryHandler;
+import org.pinion.spi.state.PinState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pins that this peer has queued or is fetching, and the query {@code sizes.fetching}. Its response has {@code pins}, a list
+ * with {@code cid}, {@code bytes} and {@code total} for each running pin. Any thread.
+ */
+final class IncomingPins implements QueryHandler {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.sizes");
+    private static final String NAME = "sizes.fetching";
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration ROOT_TIMEOUT = Duration.ofSeconds(1);
+    private static final int MAX_PINS = 16_384;
+    private static final int MAX_REPORTED = 1024;
+
+    private final PeerId self;
+    private final SizeStore store;
+    private final Part<PinState> state;
+    private final Part<IpfsConnector> connector;
+    private final Part<IpfsBlocks> blocks;
+    private final Part<PeerQueries> queries;
+    private final Set<Cid> pins = ConcurrentHashMap.newKeySet();
+
+    /** What the root blocks of the running pins claim, so that each is read once. */
+    private final Map<Cid, Long> claims = new ConcurrentHashMap<>();
+
+    IncomingPins(PeerId self, SizeStore store, Parts parts) {
+        this.self = self;
+        this.store = store;
+        state = parts.of(PinState.class);
+        connector = parts.of(IpfsConnector.class);
+        blocks = parts.of(IpfsBlocks.class);
+        queries = parts.of(PeerQueries.class);
+        // Another tracker does not report the end of its predecessor's operations.
+        parts.of(PinTracker.class).listen(pins::clear);
+    }
+
+    /** Never blocks. */
+    void statusChanged(Cid cid, TrackerStatus status) {
+        if (status != TrackerStatus.PIN_QUEUED && status != TrackerStatus.PINNING) {
+            pins.remove(cid);
+        } else if (pins.size() < MAX_PINS) {
+            pins.add(cid);
+        }
+    }
+
+    boolean contains(Cid cid) {
+        return pins.contains(cid);
+    }
+
+    /** The bytes that have yet to arrive, of the pins whose size is known. Blocks on the disk. */
+    long missingBytes() {
+        Map<Cid, Long> fetched = fetchedBytes();
+        claims.keySet().retainAll(fetched.keySet());
+        long missing = 0;
+        for (Cid cid : pins) {
+            SizeRow size = store.get(cid);
+            if (size != null
+                    && state.get().get(cid).filter(pin -> !pin.isRemote(self)).isPresent()) {
+                missing = Bytes.sum(missing, Math.max(0, size.bytes() - fetched.getOrDefault(cid, 0L)));
+            }
+        }
+        return missing;
+    }
+
+    private Map<Cid, Long> fetchedBytes() {
+        return connector.now() instanceof PinMeter meter ? meter.fetchedBytes() : Map.of();
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
+        List<Map<String, Object>> running = new ArrayList<>();
+        fetchedBytes().entrySet().stream().limit(MAX_REPORTED).forEach(entry -> {
+            long bytes = entry.getValue();
+            long total = total(entry.getKey(), bytes);
+            // A claim that the fetch has passed was wrong.
+            running.add(Map.of("cid", entry.getKey().toString(), "bytes", bytes, "total", total < bytes ? 0L : total));
+        });
+        return Cursor.of(List.of(Map.of("pins", running)));
+    }
+
+    private long total(Cid cid, long fetched) {
+        Pin pin = state.get().get(cid).orElse(null);
+        if (pin == null) {
+            return 0;
+        }
+        SizeRow known = SizeRow.best(pin, null, store.get(cid));
+        if (known != null) {
+            return known.bytes();
+        }
+        Long claim = claims.get(cid);
+        if (claim == null && fetched > 0) {
+            // The root is the first block of a pin, so reading it fetches nothing.
+            try {
+                claim = Measurements.claimedBytes(
+                        pin, Futures.await(blocks.get().getBlock(cid), ROOT_TIMEOUT));
+                claims.put(cid, claim);
+            } catch (ClusterException | IllegalArgumentException e) {
+                LOG.debug("the root block of {} could not be read: {}", cid, e.getMessage());
+            }
+        }
+        return claim == null ? 0 : claim;
+    }
+
+    /** Asks a peer, which may be this one, and blocks. */
+    Map<Cid, FetchProgress> fetching(PeerId peer) {
+        Map<Cid, FetchProgress> progress = new HashMap<>();
+        try {
+            Map<String, Object> response = Futures.await(queries.get().call(peer, NAME, Map.of(), TIMEOUT), TIMEOUT);
+            for (Object item : response.get("pins") instanceof List<?> list ? list : List.of()) {
+                if (item instanceof Map<?, ?> pin
+                        && pin.get("cid") instanceof String cid
+                        && pin.get("bytes") instanceof Long bytes
+                        && pin.get("total") instanceof Long total) {
+                    progress.put(Cid.parse(cid), new FetchProgress(Bytes.clamp(bytes), Bytes.clamp(total)));
+                }
+            }
+        } catch (ClusterException | IllegalArgumentException e) {
+            LOG.debug("peer {} reported no progress: {}", peer, e.getMessage());
+        }
+        return progress;
+    }
+}

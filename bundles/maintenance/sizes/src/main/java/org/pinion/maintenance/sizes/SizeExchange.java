@@ -1,0 +1,199 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.sizes;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.query.QueryHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The query {@code sizes.get}, with which peers pull the sizes that they lack. The request has {@code cids}, a list of binary
+ * CIDs, and the response {@code sizes}, a list of the same length with a {@link SizeRow} or no bytes for each.
+ */
+final class SizeExchange implements QueryHandler {
+    /** The most CIDs in one request. */
+    static final int MAX_CIDS = 2048;
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.sizes");
+    private static final String NAME = "sizes.get";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SKIP_SILENT = Duration.ofSeconds(15);
+    private static final Duration SKIP_UNSUPPORTED = Duration.ofMinutes(1);
+    private static final int MAX_HOLDERS_ASKED = 3;
+
+    /** A longer CID holds its own content, and is left out so that a request stays within its limit. */
+    private static final int MAX_CID_BYTES = 256;
+
+    private record Failure(boolean unsupported, long retryNanos) {}
+
+    private final PeerId self;
+    private final Executors executors;
+    private final SizeStore store;
+    private final Part<PeerQueries> queries;
+    private final Part<PeerNames> names;
+    private final Part<TrustPolicy> trust;
+
+    /** For the thread of {@link SizeSync}. Only members have an entry. */
+    private final Map<PeerId, Failure> failures = new HashMap<>();
+
+    SizeExchange(PeerId self, Executors executors, SizeStore store, Parts parts) {
+        this.self = self;
+        this.executors = executors;
+        this.store = store;
+        queries = parts.of(PeerQueries.class);
+        names = parts.of(PeerNames.class);
+        trust = parts.of(TrustPolicy.class);
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
+        if (!(request.get("cids") instanceof List<?> cids) || cids.size() > MAX_CIDS) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, NAME + " needs a list of at most " + MAX_CIDS + " cids");
+        }
+        List<byte[]> sizes = new ArrayList<>();
+        for (Object cid : cids) {
+            SizeRow row = cid instanceof byte[] bytes ? store.get(Cid.ofBytes(bytes)) : null;
+            sizes.add(row == null ? new byte[0] : row.encode());
+        }
+        return Cursor.of(List.of(Map.of("sizes", sizes)));
+    }
+
+    /**
+     * Asks for the sizes of at most {@link #MAX_CIDS} pins, and blocks. Any one peer knows nearly all of them, even if their
+     * holders are dead; only the holders know the newest.
+     */
+    Map<Cid, SizeRow> ask(List<Pin> all) {
+        Map<Cid, SizeRow> found = new HashMap<>();
+        List<Pin> pins =
+                all.stream().filter(pin -> pin.cid().size() <= MAX_CID_BYTES).toList();
+        List<PeerId> peers = pins.isEmpty() ? List.of() : reachablePeers();
+        if (peers.isEmpty()) {
+            return found;
+        }
+        ask(Map.of(peers.get(0), pins), found);
+        Set<PeerId> others = new HashSet<>(peers.subList(1, peers.size()));
+        Map<PeerId, List<Pin>> requests = new HashMap<>();
+        for (Pin pin : pins) {
+            SizeRow row = found.get(pin.cid());
+            if (row == null || row.estimated()) {
+                // Other peers stand in for holders that cannot be asked.
+                Stream.concat(pin.allocations().stream(), peers.stream())
+                        .filter(others::contains)
+                        .distinct()
+                        .limit(MAX_HOLDERS_ASKED)
+                        .forEach(peer -> requests.computeIfAbsent(peer, any -> new ArrayList<>())
+                                .add(pin));
+            }
+        }
+        ask(requests, found);
+        return found;
+    }
+
+    /** Whether a pin has live holders, none of which is a trusted peer that measures sizes. For the thread that asks. */
+    boolean hasOnlyHoldersThatDoNotMeasure(Pin pin) {
+        PeerNames members = names.now();
+        List<PeerId> alive = members == null
+                ? List.of()
+                : pin.allocations().stream().filter(members::isAlive).toList();
+        return !alive.isEmpty() && alive.stream().noneMatch(this::measures);
+    }
+
+    private boolean measures(PeerId peer) {
+        Failure failure = failures.get(peer);
+        return isTrusted(peer) && (failure == null || !failure.unsupported());
+    }
+
+    private boolean isTrusted(PeerId peer) {
+        TrustPolicy policy = trust.now();
+        return policy == null || policy.isTrusted(peer);
+    }
+
+    /** In random order. */
+    private List<PeerId> reachablePeers() {
+        PeerNames members = names.now();
+        if (members == null || trust.now() == null) {
+            return List.of();
+        }
+        List<PeerId> peers = new ArrayList<>(members.members());
+        failures.keySet().retainAll(new HashSet<>(peers));
+        long now = executors.nanoTime();
+        peers.removeIf(peer -> {
+            Failure failure = failures.get(peer);
+            boolean skipped = failure != null && failure.retryNanos() - now > 0;
+            return skipped || peer.equals(self) || !members.isAlive(peer) || !isTrusted(peer);
+        });
+        Collections.shuffle(peers);
+        return peers;
+    }
+
+    private void ask(Map<PeerId, List<Pin>> requests, Map<Cid, SizeRow> found) {
+        Map<PeerId, CompletableFuture<Map<String, Object>>> calls = new HashMap<>();
+        requests.forEach((peer, pins) -> {
+            List<byte[]> cids = pins.stream().map(pin -> pin.cid().bytes()).toList();
+            calls.put(peer, queries.get().call(peer, NAME, Map.of("cids", cids), TIMEOUT));
+        });
+        calls.forEach((peer, call) -> {
+            try {
+                read(Futures.await(call, TIMEOUT.multipliedBy(2)), requests.getOrDefault(peer, List.of()), found);
+                failures.remove(peer);
+            } catch (ClusterException e) {
+                LOG.debug("peer {} reported no sizes: {}", peer, e.getMessage());
+                boolean unsupported = e.code() == ErrorCode.NOT_SUPPORTED;
+                Duration skip = unsupported ? SKIP_UNSUPPORTED : SKIP_SILENT;
+                failures.put(peer, new Failure(unsupported, executors.nanoTime() + skip.toNanos()));
+            }
+        });
+    }
+
+    private static void read(Map<String, Object> response, List<Pin> pins, Map<Cid, SizeRow> found) {
+        if (!(response.get("sizes") instanceof List<?> sizes) || sizes.size() != pins.size()) {
+            return;
+        }
+        for (int i = 0; i < pins.size(); i++) {
+            Pin pin = pins.get(i);
+            SizeRow row = sizes.get(i) instanceof byte[] value ? SizeRow.decode(value) : null;
+            SizeRow best = SizeRow.best(pin, found.get(pin.cid()), row);
+            if (best != null) {
+                found.put(pin.cid(), best);
+            }
+        }
+    }
+}

@@ -1,0 +1,196 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.sizes;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Adds up the sizes of pins in one pass over the pin set. A sharded pin is counted through its parts, which have its metadata.
+ * Any thread that may block.
+ */
+final class UsageCounter {
+    /** Beyond these, values of a metadata key are counted together. */
+    private static final int MAX_VALUES = 10_000;
+
+    private static final int MAX_VALUE_CHARS = 512;
+
+    /** A pass that took longer is reused for ten times its duration, even if pins have changed. */
+    private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final int REUSE_FACTOR = 10;
+    private static final int MAX_PASSES = 2;
+
+    /** The sums of some pins. */
+    static final class Sum {
+        long pins;
+        long bytes;
+        long replicatedBytes;
+        long estimated;
+        long unknown;
+
+        private void add(@Nullable SizeRow size, int copies) {
+            pins++;
+            if (size == null) {
+                unknown++;
+                return;
+            }
+            bytes = Bytes.sum(bytes, size.bytes());
+            replicatedBytes = Bytes.sum(replicatedBytes, Bytes.times(size.bytes(), copies));
+            estimated += size.estimated() ? 1 : 0;
+        }
+
+        Sum add(Sum other) {
+            pins += other.pins;
+            bytes = Bytes.sum(bytes, other.bytes);
+            replicatedBytes = Bytes.sum(replicatedBytes, other.replicatedBytes);
+            estimated += other.estimated;
+            unknown += other.unknown;
+            return this;
+        }
+    }
+
+    /**
+     * The sums of the whole pin set, which must not be changed.
+     *
+     * @param everywhere the pins that every peer holds
+     * @param byPeer the other pins, by the peers that they are allocated to
+     */
+    record Totals(Sum all, Sum everywhere, Map<PeerId, Sum> byPeer, Instant countedAt) {}
+
+    /**
+     * The sums by the value of one metadata key.
+     *
+     * @param other the pins whose values did not fit
+     * @param unset the pins without the key
+     */
+    record Groups(Map<String, Sum> byValue, Sum other, Sum unset) {}
+
+    private record Cached(Totals totals, long version, int peers, long reuseUntilNanos) {}
+
+    private final Executors executors;
+    private final Part<PinState> state;
+    private final SizeStore store;
+    private final LongSupplier version;
+    private final Semaphore passes = new Semaphore(MAX_PASSES);
+    private volatile @Nullable Cached cached;
+
+    /**
+     * Creates a counter.
+     *
+     * @param version changes whenever a pin or a size does
+     */
+    UsageCounter(Executors executors, Part<PinState> state, SizeStore store, LongSupplier version) {
+        this.executors = executors;
+        this.state = state;
+        this.store = store;
+        this.version = version;
+    }
+
+    /**
+     * The totals, counted again only if something has changed.
+     *
+     * @param peers the number of copies of a pin that every peer holds
+     */
+    Totals totals(int peers) {
+        long current = version.getAsLong();
+        long began = executors.nanoTime();
+        Cached last = cached;
+        if (last != null
+                && ((last.version() == current && last.peers() == peers) || last.reuseUntilNanos() - began > 0)) {
+            return last.totals();
+        }
+        Totals totals = new Totals(
+                new Sum(), new Sum(), new HashMap<>(), executors.clock().instant());
+        forEachPin((pin, size) -> {
+            totals.all().add(size, copies(pin, peers));
+            if (pin.isEverywhere()) {
+                totals.everywhere().add(size, 1);
+            } else {
+                pin.allocations()
+                        .forEach(peer -> totals.byPeer()
+                                .computeIfAbsent(peer, any -> new Sum())
+                                .add(size, 1));
+            }
+        });
+        long now = executors.nanoTime();
+        cached =
+                new Cached(totals, current, peers, now - began > SLOW_NANOS ? now + REUSE_FACTOR * (now - began) : now);
+        return totals;
+    }
+
+    Groups byMetadata(String key, int peers) {
+        Groups groups = new Groups(new HashMap<>(), new Sum(), new Sum());
+        forEachPin((pin, size) -> {
+            String value = pin.options().metadata().get(key);
+            Sum sum = value == null ? groups.unset() : groups.byValue().get(value);
+            if (sum == null) {
+                boolean fits =
+                        value != null && groups.byValue().size() < MAX_VALUES && value.length() <= MAX_VALUE_CHARS;
+                sum = fits ? groups.byValue().computeIfAbsent(value, any -> new Sum()) : groups.other();
+            }
+            sum.add(size, copies(pin, peers));
+        });
+        return groups;
+    }
+
+    private static int copies(Pin pin, int peers) {
+        return pin.isEverywhere() ? peers : pin.allocations().size();
+    }
+
+    private interface PinVisitor {
+        void visit(Pin pin, @Nullable SizeRow size);
+    }
+
+    private void forEachPin(PinVisitor visitor) {
+        acquire();
+        try (PinsWithSizes pairs = new PinsWithSizes(state.get(), store, null)) {
+            for (PinsWithSizes.Pair pair = pairs.next(); pair != null; pair = pairs.next()) {
+                Pin pin = pair.pin();
+                if (pin != null && pin.type() != PinType.META) {
+                    visitor.visit(pin, SizeRow.best(pin, pair.size(), store.unsaved(pin.cid())));
+                }
+            }
+        } finally {
+            passes.release();
+        }
+    }
+
+    private void acquire() {
+        try {
+            if (!passes.tryAcquire(5, TimeUnit.SECONDS)) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "this peer is already counting the pin set for " + MAX_PASSES + " requests; try again later");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted while waiting to count the pin set", e);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Sizes, the high-water mark and the size limit, with real peers. */
+class CapacityTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path folder;
+
+    private String file(String name, int bytes) throws IOException {
+        byte[] content = new byte[bytes];
+        new Random(name.hashCode()).nextBytes(content);
+        return Files.write(folder.resolve(name), content).toString();
+    }
+
+    private static String add(TestPeer peer, String file, String... options) {
+        List<String> words = new ArrayList<>(List.of("add", "-Q", "--rmin", "1", "--rmax", "1"));
+        words.addAll(List.of(options));
+        words.add(file);
+        return peer.ctl(words.toArray(String[]::new)).expectSuccess().strip();
+    }
+
+    private static void awaitText(TestPeer peer, String path, String text) {
+        Await.until(path + " has " + text, LIMIT, () -> peer.get(path).body().contains(text), peer::log);
+    }
+
+    @Test
+    @Extended
+    void everyPeerShowsSizesAndFillAndTheLimitsHold() throws Exception {
+        try (TestCluster cluster = TestCluster.of(2, folder, json -> {
+                    json.withObject("/ipfs_connector/embedded").put("storage_max", "4MB");
+                    json.withObject("/maintenance/sizes").put("max_pin_size", "2MB").put("high_water_percent", 50);
+                })
+                .start()) {
+            TestPeer holder = cluster.peer(0);
+            TestPeer other = cluster.peer(1);
+            awaitText(holder, "/monitor/metrics/freespace", other.id());
+            String cid = add(holder, file("one", 1_500_000), "--allocations", holder.id(), "--metadata", "owner=ada");
+
+            awaitText(other, "/allocations/" + cid + "?size=true", "\"size\":1500");
+            assertThat(other.get("/allocations/" + cid).body()).doesNotContain("\"size\"");
+            assertThat(other.ctl("pin", "ls", "--size").expectSuccess()).endsWith(" | Size: 1.5 MB\n");
+            assertThat(other.ctl("status", "--size", cid).expectSuccess()).contains(" | Size: 1.5 MB:\n");
+            assertThat(other.ctl("usage", "by", "owner").expectSuccess()).containsPattern("ada +1 +1.5 MB");
+
+            Program.Result tooLarge = holder.ctl("add", "--allocations", other.id(), "--rmin", "1", "--rmax", "1", file("large", 2_500_000));
+            assertThat(tooLarge.exitCode()).isNotZero();
+            assertThat(tooLarge.out() + tooLarge.err()).contains("pin too large");
+
+            add(holder, file("two", 700_000), "--allocations", holder.id());
+            awaitText(other, "/usage", "\"available\":0");
+            awaitText(holder, "/id", "high-water mark of 50%");
+            assertThat(other.ctl("usage").expectSuccess()).containsPattern(holder.name() + " +\\w+ +2 +2.2 MB +0 +4.0 MB");
+
+            holder.kill();
+            other.stop();
+            other.start();
+            assertThat(other.ctlJson("pin", "ls", "--size", cid).path("size").asLong()).isGreaterThan(1_500_000);
+        }
+    }
+}
