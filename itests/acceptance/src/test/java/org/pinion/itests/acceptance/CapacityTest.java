@@ -50,7 +50,10 @@ class CapacityTest {
     }
 
     private static void awaitText(TestPeer peer, String path, String text) {
-        Await.until(path + " has " + text, LIMIT, () -> peer.get(path).body().contains(text), peer::log);
+        Await.until(path + " has " + text, LIMIT, () -> {
+String body = peer.get(path).body();
+return body.contains(text) ? "" : "got " + body;
+}, peer::log);
     }
 
     @Test

@@ -38,6 +38,7 @@ import org.pinion.ipfsconnector.embedded.gc.NodeGc;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.Peering;
+import org.pinion.ipfsconnector.embedded.pinstore.PinSizeScan;
 import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
 import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
@@ -58,6 +59,8 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.PinMeter;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.CallerWaits;
@@ -87,6 +90,7 @@ import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.ipfsnode.NodeRouting;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.replication.BlockPush;
@@ -117,6 +121,7 @@ import org.pinion.spi.replication.PushTicket;
 public final class EmbeddedIpfs
         implements IpfsConnector,
                 PinProgress,
+                PinMeter,
                 IpfsBlocks,
                 BlockPush,
                 IpfsRepo,
@@ -151,6 +156,7 @@ public final class EmbeddedIpfs
     private final PushService push;
     private final NodeRoutingService routes;
     private final Parts parts;
+    private final Part<SizeRecorder> sizes;
     private final CurrentRepo repos;
     private final RepairScheduler repairs;
     private final NodeGc gc;
@@ -174,6 +180,7 @@ public final class EmbeddedIpfs
         this.settings = EmbeddedSettings.of(properties);
         this.executors = executors;
         parts = new Parts(context);
+        sizes = parts.of(SizeRecorder.class);
         repos = new CurrentRepo(parts.of(Datastore.class), this::open);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
         try {
@@ -263,7 +270,7 @@ public final class EmbeddedIpfs
         // cancels a pin that is still queued
         result.whenComplete((none, failure) -> walk.cancel(false));
         pinners.call(IpfsNetwork.BUSY, walk, () -> {
-                    repos.get().pinner().pin(pin, result);
+                    repos.get().pinner().pin(pin, result, sizes.now());
                     return null;
                 })
                 .whenComplete((none, failure) -> {
@@ -272,6 +279,19 @@ public final class EmbeddedIpfs
                     }
                 });
         return result;
+    }
+
+    @Override
+    public CompletableFuture<Long> measure(Pin pin) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        return pinners.call(
+                IpfsNetwork.BUSY, result, () -> PinSizeScan.measure(repos.get().blocks(), pin, result::isDone));
+    }
+
+    @Override
+    public Map<Cid, Long> fetchedBytes() {
+        NodeRepo current = repos.now();
+        return current == null ? Map.of() : current.pinner().fetchedBytes();
     }
 
     @Override

@@ -72,6 +72,7 @@ public final class PinWalk {
     /** Bounded by the number of wants, plus a wake-up entry. */
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
 
+    private volatile @Nullable WalkMeter meter;
     private boolean limitsDepth;
     private long receivedBytes;
     private long receivedBlocks;
@@ -117,6 +118,17 @@ public final class PinWalk {
     /** Refuses DAGs deeper than {@link DagLinks#MAX_DEPTH}. Not for a pin that exists, which must stay repairable. */
     void limitDepth() {
         limitsDepth = true;
+    }
+
+    /** Counts the blocks of this walk with a meter, which ends the walk if they exceed its limit. */
+    void countWith(WalkMeter counter) {
+        meter = counter;
+    }
+
+    /** Null for a repair. Thread-safe. */
+    @Nullable
+    WalkMeter meter() {
+        return meter;
     }
 
     /** The time since the last progress. Thread-safe. */
@@ -183,7 +195,11 @@ public final class PinWalk {
             // The CID shows this, so the pin need not wait for a block that it cannot use.
             throw undecodable(cid, new UnknownCodecException(cid.codec()));
         }
+        WalkMeter counter = meter;
         if (hash.code() == Multihash.IDENTITY) {
+            if (counter != null) {
+                counter.reachedInline(cid);
+            }
             enter(step, hash.digest());
             return;
         }
@@ -192,6 +208,9 @@ public final class PinWalk {
             return;
         }
         Entry entry = store.entry(hash);
+        if (first && counter != null) {
+            counter.reached(cid, entry);
+        }
         if (entry == null) {
             want(step);
             return;
@@ -322,6 +341,10 @@ public final class PinWalk {
                                 + (failure == null ? "no data" : text(failure)));
             }
             progress();
+            WalkMeter counter = meter;
+            if (counter != null) {
+                counter.arrived(step.cid(), data.length);
+            }
             receivedBytes += data.length;
             receivedBlocks++;
             blocks.add(new Block(step.cid(), data));

@@ -14,6 +14,7 @@
 package org.pinion.ipfsconnector.embedded.pinning;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -36,6 +38,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.informer.InformerTicks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,15 +93,16 @@ public final class Pinner {
      * Creates a pin, or repairs it if it is damaged.
      *
      * @param result completes when the pin is durable; completing it earlier cancels the walk
+     * @param sizes limits and records the size of the pin; null if no bundle does
      */
-    public void pin(Pin pin, CompletableFuture<Void> result) {
+    public void pin(Pin pin, CompletableFuture<Void> result, @Nullable SizeRecorder sizes) {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
         boolean isNew = !pins.status(cid, depth).isPinned(depth);
         long epoch = blocks.damage().epoch();
         try {
             if (isNew || blocks.pendingPins().isPending(cid)) {
-                walk(pin, isNew, result);
+                walk(pin, isNew, result, sizes);
             }
             if (!result.isDone()
                     && health.isDamaged(cid, epoch != blocks.damage().epoch())) {
@@ -120,7 +125,8 @@ public final class Pinner {
     }
 
     /** Also walks an existing pin whose content was added again, in order to release the holds of that add. */
-    private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result) throws InterruptedException {
+    private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result, @Nullable SizeRecorder sizes)
+            throws InterruptedException {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
         int deep = depth;
@@ -132,6 +138,8 @@ public final class Pinner {
             if (isNew) {
                 walk.limitDepth();
             }
+            WalkMeter meter = new WalkMeter(cid, isNew && sizes != null ? sizes.limit(pin) : SizeLimit.NONE);
+            walk.countWith(meter);
             watch(cid, walk, result);
             walk.run(cid, depth);
             if (pin.type() == PinType.SHARD && depth == 1 && !result.isDone() && isIndex(cid)) {
@@ -139,6 +147,8 @@ public final class Pinner {
                 deep = 2;
                 walk.run(cid, deep);
             }
+            // a walk that was cancelled has counted only a part
+            boolean complete = !result.isDone();
             if (epoch != blocks.damage().epoch()) {
                 walkAgain(new Root(cid, deep), result);
             }
@@ -149,6 +159,9 @@ public final class Pinner {
                 LOG.debug("pinned cid={} depth={}", cid, deep);
                 blocks.pendingPins().pinned(cid, held);
                 provider.pinned(blocks, cid, held);
+                if (sizes != null && complete) {
+                    sizes.measured(pin, meter.bytes());
+                }
             }
         } finally {
             origins.close();
@@ -216,6 +229,18 @@ public final class Pinner {
     public Duration waits(Cid cid) {
         PinWalk walk = running.get(cid);
         return walk == null ? Duration.ZERO : walk.waits();
+    }
+
+    /** The bytes that each running pin has reached so far. */
+    public Map<Cid, Long> fetchedBytes() {
+        Map<Cid, Long> fetched = new HashMap<>();
+        running.forEach((cid, walk) -> {
+            WalkMeter meter = walk.meter();
+            if (meter != null) {
+                fetched.put(cid, meter.bytes());
+            }
+        });
+        return fetched;
     }
 
     /** Whether a shard has so many blocks that its links are in nodes of their own. */

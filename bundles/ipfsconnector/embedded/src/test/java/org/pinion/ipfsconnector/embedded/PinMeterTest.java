@@ -1,0 +1,157 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.itests.testkit.Await;
+import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.capacity.SizeRecorder;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+
+/** The sizes, the progress and the size limit of pins. */
+class PinMeterTest {
+    @TempDir
+    Path folder;
+
+    private final TestNetwork network = new TestNetwork();
+    private final Recorder recorder = new Recorder();
+
+    /** Takes the place of the bundle maintenance/sizes. */
+    private static final class Recorder implements SizeRecorder {
+        final Map<Cid, Long> sizes = new ConcurrentHashMap<>();
+        volatile SizeLimit limit = SizeLimit.NONE;
+
+        @Override
+        public SizeLimit limit() {
+            return limit;
+        }
+
+        @Override
+        public SizeLimit limit(Pin pin) {
+            return limit;
+        }
+
+        @Override
+        public void measured(Pin pin, long bytes) {
+            sizes.put(pin.cid(), bytes);
+        }
+    }
+
+    private TestNode node(String name) {
+        return new TestNode(network, folder.resolve(name), Map.of());
+    }
+
+    private TestNode fetcherOf(TestNode source) {
+        TestNode node = node("fetcher");
+        node.services.put(SizeRecorder.class, recorder);
+        node.ipfs.connect(source.ipfs.id().join().addresses()).join();
+        return node;
+    }
+
+    private static long bytes(List<Block> blocks) {
+        Map<Cid, Integer> distinct = new HashMap<>();
+        blocks.forEach(block -> distinct.put(block.cid(), block.data().length));
+        return distinct.values().stream().mapToLong(length -> length).sum();
+    }
+
+    @Test
+    void theWalkAndALaterMeasurementCountEachDistinctBlockOnce() throws Exception {
+        List<Block> blocks = new ArrayList<>(TestNode.deepFile(1, 5000));
+        Cid file = blocks.get(blocks.size() - 1).cid();
+        Cid inline = Cid.v1(Cid.RAW, Multihash.identity(new byte[7]));
+        byte[] links =
+                DagCbor.encodeLinks(List.of(file, inline, file, blocks.get(0).cid(), inline));
+        blocks.add(new Block(Cid.v1(Cid.DAG_CBOR, Multihash.sha256(links)), links));
+        try (TestNode source = node("source");
+                TestNode fetcher = fetcherOf(source)) {
+            Cid root = source.put(blocks);
+            fetcher.put(blocks.subList(0, 5));
+            assertThatThrownBy(
+                            () -> fetcher.ipfs.measure(TestNode.recursive(root)).join())
+                    .hasMessageContaining("missing");
+
+            fetcher.pin(root);
+
+            assertThat(recorder.sizes).isEqualTo(Map.of(root, bytes(blocks) + 7));
+            assertThat(fetcher.ipfs.measure(TestNode.recursive(root)).join()).isEqualTo(bytes(blocks) + 7);
+            assertThat(fetcher.ipfs.measure(TestNode.direct(root)).join()).isEqualTo(links.length);
+        }
+    }
+
+    @Test
+    void aPinThatWaitsForABlockShowsTheBytesThatItHas() throws Exception {
+        List<Block> blocks = TestNode.deepFile(2, 5000);
+        List<Block> available = blocks.subList(1, blocks.size());
+        try (TestNode source = node("source");
+                TestNode fetcher = fetcherOf(source)) {
+            Cid root = source.put(available);
+
+            CompletableFuture<Void> pin = fetcher.ipfs.pin(TestNode.recursive(root));
+
+            Map<Cid, Long> expected = Map.of(root, bytes(available));
+            Await.until(
+                    "all but one block have arrived",
+                    Duration.ofSeconds(20),
+                    () -> fetcher.ipfs.fetchedBytes().equals(expected) ? "" : "got " + fetcher.ipfs.fetchedBytes(),
+                    () -> "");
+            pin.cancel(false);
+            assertThat(fetcher.ipfs.fetchedBytes()).isEmpty();
+            assertThat(recorder.sizes).isEmpty();
+        }
+    }
+
+    @Test
+    void theLimitStopsAFetchAndSparesACompleteCopy() throws Exception {
+        List<Block> small = TestNode.deepFile(3, 5000);
+        List<Block> large = TestNode.deepFile(4, 50_000);
+        try (TestNode source = node("source");
+                TestNode fetcher = fetcherOf(source)) {
+            Cid kept = source.put(small);
+            Cid refused = source.put(large);
+            fetcher.pin(kept);
+            recorder.limit = new SizeLimit(2000);
+
+            assertThatThrownBy(() -> fetcher.pin(refused)).hasMessageContaining("pin too large");
+            fetcher.put(small);
+            fetcher.pin(kept);
+
+            assertThat(bytes(large.stream()
+                            .filter(block -> fetcher.ipfs.contains(block.cid()))
+                            .toList()))
+                    .isLessThanOrEqualTo(2000);
+            assertThat(fetcher.ipfs.pinStatus(TestNode.recursive(refused)).join())
+                    .isEqualTo(IpfsPinStatus.UNPINNED);
+            assertThat(recorder.sizes).containsOnlyKeys(kept);
+            fetcher.collect();
+            assertThat(fetcher.hasAll(small)).isTrue();
+        }
+    }
+}
