@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -44,6 +45,7 @@ import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipfsconnector.embedded.repo.RepairScheduler;
+import org.pinion.ipfsconnector.embedded.repo.RepoScrub;
 import org.pinion.ipfsconnector.embedded.routing.DhtRecordRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
@@ -80,8 +82,10 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
+import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
+import org.pinion.spi.ipfsconnector.StoredBlock;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
@@ -125,6 +129,7 @@ public final class EmbeddedIpfs
                 IpfsBlocks,
                 BlockPush,
                 IpfsRepo,
+                IpfsScrub,
                 IpfsSwarm,
                 NodeBandwidth,
                 NodeBlocks,
@@ -368,6 +373,21 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<byte[]> getBlock(Cid cid) {
         return repos.call(storage -> reader(storage).fetch(cid, readers)).toCompletableFuture();
+    }
+
+    @Override
+    public OptionalInt pinnedDepth(Pin pin) {
+        return new RepoScrub(repos.get()).pinnedDepth(pin);
+    }
+
+    @Override
+    public StoredBlock readStored(Cid block) {
+        return new RepoScrub(repos.get()).readStored(block);
+    }
+
+    @Override
+    public void repairBlock(Cid root, Cid block, byte @Nullable [] goodCopy) {
+        new RepoScrub(repos.get()).repairBlock(root, block, goodCopy);
     }
 
     @Override
