@@ -31,6 +31,7 @@ import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.RemovedPins;
 
 /**
  * The pin set over whatever datastore there is now. While there is none, calls wait for it as {@link Part#get} does.
@@ -38,7 +39,7 @@ import org.pinion.spi.state.PinStateWriter;
 @Component(
         name = "org.pinion.state",
         service = {PinState.class, PinStateWriter.class, PinIndexes.class})
-public final class PinStateComponent implements PinState, PinStateWriter, PinIndexes {
+public final class PinStateComponent implements PinState, PinStateWriter, PinIndexes, RemovedPins {
     private final ProtobufPinCodec codec = new ProtobufPinCodec();
     private final Parts parts;
     private final Part<Datastore> store;
@@ -155,5 +156,30 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
     @Override
     public void discarded() {
         pins().discarded();
+    }
+
+    @Override
+    public void recordRemovals(boolean on) {
+        pins().journal().recordRemovals(on);
+    }
+
+    @Override
+    public boolean recordsRemovals() {
+        return pins().journal().recordsRemovals();
+    }
+
+    @Override
+    public Optional<Pin> removedPin(Cid cid) {
+        return pins().journal().removedPin(cid);
+    }
+
+    @Override
+    public Cursor<Cid> removedCids() {
+        return pins().journal().removedCids();
+    }
+
+    @Override
+    public void forgetRemoval(WriteBatch batch, Cid cid) {
+        pins().journal().forgetRemoval(batch, cid);
     }
 }

@@ -71,6 +71,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
     private final Datastore store;
     private final PinCodec codec;
     private final PinSearch search;
+    private final RemovalJournal journal;
     private final Map<Cid, Optional<Pin>> staged = new HashMap<>();
     private volatile long size;
     private long stagedSize;
@@ -85,6 +86,11 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
         this.stagedSize = size;
         indexed = Arrays.equals(store.get(Space.META, INDEXES), THIS_INDEXES);
         search = new PinSearch(store, this, PinSearch.MAX_SORTED);
+        journal = new RemovalJournal(store, codec);
+    }
+
+    RemovalJournal journal() {
+        return journal;
     }
 
     /**
@@ -257,6 +263,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
         }
         removeRows(batch, before.pin, List.of());
         batch.delete(Space.PINS, key);
+        journal.stage(batch, before.pin);
         if (UnpinHolds.of(store, cid) != UnpinHolds.Hold.NONE) {
             UnpinHolds.clear(batch, cid); // it belongs to an earlier removal
         }

@@ -60,9 +60,9 @@ import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinRetries;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.RetainedCopies;
 import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.UnpinnedCopies;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +82,7 @@ public abstract class AbstractTracker
                 PinRetries,
                 PeriodicRecovery,
                 RetainedCopies,
+                UnpinnedCopies,
                 FigureSource,
                 ProblemSource {
     /** Threads that serve reads and reconcile with the IPFS node. */
@@ -153,7 +154,7 @@ public abstract class AbstractTracker
                         state,
                         ipfs,
                         store,
-                        parts.of(ReplicaCheck.class),
+                        parts,
                         this::missedChanges,
                         this::unnotifiedChanges,
                         this::notifyListeners));
@@ -343,6 +344,11 @@ public abstract class AbstractTracker
     public final Cursor<Cid> retained() {
         engine.changesProcessed().join();
         return engine.retention().index().list(null).filter(cid -> isPinned(rows.get(cid)));
+    }
+
+    @Override
+    public final CompletionStage<Integer> release(List<Cid> cids) {
+        return engine.releaseUnpinned(cids);
     }
 
     @Override

@@ -103,7 +103,13 @@ final class StatusReader {
     Cursor<Cid> open() {
         return new TrackedCursor(pins.get().list(null), rows.list(null))
                 .filter(tracked -> TrackRules.todo(tracked, self.assignment()) != TrackRules.Todo.NOTHING)
+                .filter(tracked -> !isKeptAfterUnpin(tracked))
                 .map(Tracked::cid);
+    }
+
+    private boolean isKeptAfterUnpin(Tracked tracked) {
+        TrackRow row = tracked.row();
+        return tracked.pin() == null && row != null && !row.phase().isFailure() && engine.keepsUnpinned(tracked.cid());
     }
 
     private Tracked tracked(Cid cid, PinState set) {

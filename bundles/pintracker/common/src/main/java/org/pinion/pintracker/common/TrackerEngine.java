@@ -32,10 +32,12 @@ import org.pinion.pintracker.common.reporting.OperationObserver;
 import org.pinion.pintracker.common.reporting.QueueProblems;
 import org.pinion.pintracker.common.reporting.TrackerMetrics;
 import org.pinion.pintracker.common.retention.Retention;
+import org.pinion.pintracker.common.retention.UnpinGate;
 import org.pinion.pintracker.common.scheduling.PinScheduler;
 import org.pinion.pintracker.common.scheduling.RetryScheduler;
 import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
@@ -46,7 +48,9 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.pintracker.PinFailurePolicy;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinState;
@@ -71,6 +75,7 @@ final class TrackerEngine {
     private final Runnable workLeft;
     private final Part<PinState> state;
     private final Part<IpfsConnector> ipfs;
+    private final Part<PinFailurePolicy> failurePolicy;
     private final PinsetChangeQueue intake;
     private final ResultRecorder results;
     private final OperationTable operations;
@@ -78,6 +83,8 @@ final class TrackerEngine {
     private final Unpinner unpinning;
     private final RetryScheduler retries;
     private final Retention retention;
+    private final UnpinGate gate;
+    private final CopyReleases releases;
     private final FailureLog failures;
     private volatile TrackerSettings settings;
     private volatile boolean closing;
@@ -98,7 +105,7 @@ final class TrackerEngine {
      * @param state the pin set
      * @param ipfs the IPFS node
      * @param store the datastore
-     * @param replicas decides when a copy that is allocated elsewhere may be released
+     * @param parts the optional services that decide about copies and failed pins
      * @param changesMissed called when changes of the pin set were dropped and must be looked up
      * @param workLeft called when operations did not fit into memory and must be queued later
      * @param listener notified of every status change
@@ -110,7 +117,7 @@ final class TrackerEngine {
             Part<PinState> state,
             Part<IpfsConnector> ipfs,
             Part<Datastore> store,
-            Part<ReplicaCheck> replicas,
+            Parts parts,
             Runnable changesMissed,
             Runnable workLeft,
             StatusListener listener) {}
@@ -127,6 +134,7 @@ final class TrackerEngine {
         workLeft = dependencies.workLeft;
         state = dependencies.state;
         ipfs = dependencies.ipfs;
+        failurePolicy = dependencies.parts.of(PinFailurePolicy.class);
         PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new PinsetChangeQueue(
                 log,
@@ -153,9 +161,11 @@ final class TrackerEngine {
                 assignment.self(),
                 state,
                 dependencies.store,
-                dependencies.replicas,
+                dependencies.parts.of(ReplicaCheck.class),
                 intake::processed,
                 this::release));
+        gate = new UnpinGate(log, lane, dependencies.parts, workLeft);
+        releases = new CopyReleases(operations, rows, this::unpinIfDue);
         unpinning = new Unpinner(new Unpinner.Dependencies(
                 clock,
                 operations,
@@ -163,6 +173,7 @@ final class TrackerEngine {
                 rows,
                 dependencies.store,
                 retention,
+                gate,
                 failures,
                 this::failed,
                 () -> full("unpin"),
@@ -190,6 +201,11 @@ final class TrackerEngine {
     /** The copies that are kept although they are allocated elsewhere. */
     Retention retention() {
         return retention;
+    }
+
+    /** Whether the copy of a CID that is not in the pin set stays pinned for now. */
+    boolean keepsUnpinned(Cid cid) {
+        return gate.keeps(cid);
     }
 
     /** The registry of operation listeners. */
@@ -276,6 +292,7 @@ final class TrackerEngine {
         closing = true;
         try {
             lane.execute(operations::close);
+            lane.execute(releases::close);
         } catch (RejectedExecutionException full) {
             log.debug("operations end with their queue: {}", full.getMessage());
         }
@@ -315,6 +332,26 @@ final class TrackerEngine {
     private void release(Cid cid) {
         unpinning.released(cid);
         dispatch();
+    }
+
+    /** Unpins copies that were kept after an unpin; completes with their number. */
+    CompletableFuture<Integer> releaseUnpinned(List<Cid> cids) {
+        CompletableFuture<Integer> done = new CompletableFuture<>();
+        intake.processed().thenRun(() -> {
+            if (!lane.executeAlways(() -> {
+                releases.start(cids, done);
+                dispatch();
+            })) {
+                done.completeExceptionally(new ClusterException(ErrorCode.UNAVAILABLE, AbstractTracker.BUSY));
+            }
+        });
+        return done;
+    }
+
+    private boolean unpinIfDue(Cid cid) {
+        return rows.get(cid) != null
+                && !state.get().contains(cid)
+                && (operations.get(cid) != null || retryNow(cid, false));
     }
 
     private OperationTable.Outcome pinNow(Pin pin, @Nullable TrackRow row, boolean requested) {
@@ -448,6 +485,7 @@ final class TrackerEngine {
             pinning.dispatch(node, pins);
             unpinning.dispatch(node);
         }
+        releases.check();
         Runnable waiting = waitsForRoom;
         if (waiting != null && operations.size() < CATCH_UP_LIMIT) {
             waitsForRoom = null;
@@ -457,7 +495,7 @@ final class TrackerEngine {
 
     private void pin(IpfsConnector node, TrackerOperation operation, Pin pin) {
         figures.begun();
-        run(operation, () -> node.pin(pin), failure -> pinEnded(operation, pin, failure));
+        run(operation, () -> gate.pin(node, pin), failure -> pinEnded(operation, pin, failure));
     }
 
     private void run(
@@ -479,6 +517,8 @@ final class TrackerEngine {
         if (failure != null) {
             figures.failed();
             String text = PinErrors.text(failure);
+            PinFailurePolicy policy = failurePolicy.now();
+            text = policy == null ? text : policy.review(pin, text, operation.attempts());
             failures.failed("pinning", cid, operation.attempts(), text);
             failed(cid, row(TrackRow.Phase.PIN_ERROR, operation.attempts(), operation.priority(), text));
             operations.end(operation);

@@ -24,6 +24,7 @@ import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.pintracker.common.reporting.FailureLog;
 import org.pinion.pintracker.common.retention.Retention;
+import org.pinion.pintracker.common.retention.UnpinGate;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
@@ -52,6 +53,7 @@ final class Unpinner {
      * @param rows the tracker's rows
      * @param store has the holds of pins that left the pin set
      * @param retention keeps copies that are allocated elsewhere
+     * @param gate keeps copies of pins that left the pin set
      * @param failures logs failed unpins
      * @param failed records a failure and schedules the retry
      * @param queueFull the error of an unpin that does not fit into the queue
@@ -65,6 +67,7 @@ final class Unpinner {
             TrackRows rows,
             Part<Datastore> store,
             Retention retention,
+            UnpinGate gate,
             FailureLog failures,
             BiConsumer<Cid, TrackRow> failed,
             Supplier<String> queueFull,
@@ -94,7 +97,28 @@ final class Unpinner {
             operations.cancel(cid);
             results.forget(cid, TrackerStatus.UNPINNED);
         }
-        return hold == UnpinHolds.Hold.NONE && queue(cid, TrackerOperation.Kind.UNPIN, row);
+        if (hold != UnpinHolds.Hold.NONE) {
+            return false;
+        }
+        if (isKept(cid)) {
+            // The row stays, so that every catch-up asks again and no copy is forgotten.
+            operations.cancel(cid);
+            if (row == null) {
+                results.report(cid, TrackerStatus.UNPINNED, 0); // a catch-up passes the row, and changes no status
+            }
+            return false;
+        }
+        return queue(cid, TrackerOperation.Kind.UNPIN, row);
+    }
+
+    /** A pin that failed or never ended has no copy to keep, and an unpin that has begun is not undone. */
+    private boolean isKept(Cid cid) {
+        TrackerOperation operation = operations.get(cid);
+        if ((operation != null && operation.kind() != TrackerOperation.Kind.PIN) || !dependencies.gate.keeps(cid)) {
+            return false;
+        }
+        TrackRow row = rows.get(cid);
+        return row != null && !row.phase().isFailure();
     }
 
     /** Handles a pin that is assigned to other peers. Returns whether an unpin was queued immediately. */

@@ -1,0 +1,112 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.state;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.RemovedPins;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The journal of removed pins in one datastore. Any thread.
+ *
+ * <pre>
+ * META  "state/journal"               empty; present while the journal is on
+ * META  "state/removed/" CID bytes    the removed pin as protobuf
+ * </pre>
+ */
+final class RemovalJournal implements RemovedPins {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.state");
+    private static final byte[] ON = "state/journal".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PREFIX = "state/removed/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] END = "state/removed0".getBytes(StandardCharsets.US_ASCII);
+
+    private final Datastore store;
+    private final PinCodec codec;
+    private volatile boolean recording;
+
+    RemovalJournal(Datastore store, PinCodec codec) {
+        this.store = store;
+        this.codec = codec;
+        recording = store.contains(Space.META, ON);
+    }
+
+    /** Stages the entry of a removed pin if the journal is on. */
+    void stage(WriteBatch batch, @Nullable Pin removed) {
+        if (recording && removed != null) {
+            batch.put(Space.META, key(removed.cid()), codec.encode(removed));
+        }
+    }
+
+    @Override
+    public synchronized void recordRemovals(boolean on) {
+        if (on == recording) {
+            return;
+        }
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        if (on) {
+            batch.put(Space.META, ON, new byte[0]);
+        } else {
+            batch.delete(Space.META, ON).deleteRange(Space.META, PREFIX, END);
+        }
+        store.write(batch, Datastore.Durability.SYNC);
+        recording = on;
+    }
+
+    @Override
+    public boolean recordsRemovals() {
+        return recording;
+    }
+
+    @Override
+    public Optional<Pin> removedPin(Cid cid) {
+        try {
+            byte[] value = store.get(Space.META, key(cid));
+            return value == null ? Optional.empty() : Optional.of(codec.decode(value));
+        } catch (IllegalArgumentException | CorruptDataException e) {
+            LOG.warn("the options of the removed pin {} cannot be read: {}", cid, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Cursor<Cid> removedCids() {
+        return store.scan(Space.META, PREFIX, END)
+                .map(row -> Cid.ofBytes(Arrays.copyOfRange(row.key(), PREFIX.length, row.key().length)));
+    }
+
+    @Override
+    public void forgetRemoval(WriteBatch batch, Cid cid) {
+        batch.delete(Space.META, key(cid));
+    }
+
+    private static byte[] key(Cid cid) {
+        ByteBuffer key = ByteBuffer.allocate(PREFIX.length + cid.size()).put(PREFIX);
+        cid.writeTo(key);
+        return key.array();
+    }
+}
