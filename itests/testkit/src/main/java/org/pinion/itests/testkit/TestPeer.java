@@ -121,6 +121,9 @@ public final class TestPeer implements AutoCloseable {
         if (json.at("/consensus/crdt") instanceof ObjectNode crdt) {
             crdt.put("rebroadcast_interval", "2s");
         }
+        if (json.at("/maintenance/trash") instanceof ObjectNode trash) {
+            trash.put("retention", "0s"); // unpins reach the IPFS node at once
+        }
         ((ObjectNode) json.at("/monitor/pubsubmon")).put("check_interval", "1s");
         json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "4s"));
     }

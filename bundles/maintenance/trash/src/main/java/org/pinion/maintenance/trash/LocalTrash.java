@@ -1,0 +1,226 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.RemovedPins;
+
+/**
+ * This peer's trash: turns the journal of removed pins into entries, and tells the tracker which copies to keep. Any thread;
+ * only the methods of {@link PinsetListener} never block.
+ */
+final class LocalTrash implements UnpinRetention, PinsetListener {
+    static final int BATCH = 512;
+
+    /** Beyond this many changes, the journal is scanned instead. */
+    private static final int MAX_CHANGES = 65_536;
+
+    private final Executors executors;
+    private final Part<Datastore> datastore;
+    private final Part<PinState> state;
+    private final Part<PinCodec> codec;
+    private final Part<PinSizes> sizes;
+    private final Runnable changed;
+    private final BlockingQueue<Cid> changes = new LinkedBlockingQueue<>(MAX_CHANGES);
+    private volatile boolean changesMissed = true;
+    private volatile Duration retention = Duration.ZERO;
+    private volatile @Nullable TrashStore opened;
+
+    /** {@code changed} is called when {@link #update} has work; it must not block. */
+    LocalTrash(Executors executors, Parts parts, Runnable changed) {
+        this.executors = executors;
+        this.changed = changed;
+        datastore = parts.of(Datastore.class);
+        state = parts.of(PinState.class);
+        codec = parts.of(PinCodec.class);
+        sizes = parts.of(PinSizes.class);
+    }
+
+    /** How long entries are kept; zero if the trash is off. */
+    Duration retention() {
+        return retention;
+    }
+
+    void retention(Duration changedRetention) {
+        retention = changedRetention;
+    }
+
+    /** Whether the datastore and the pin set are available. */
+    boolean isAvailable() {
+        return datastore.now() != null && state.now() != null && codec.now() != null;
+    }
+
+    /** The number of entries; never blocks. */
+    long size() {
+        TrashStore store = opened;
+        return store == null ? 0 : store.size();
+    }
+
+    boolean isPinned(Cid cid) {
+        return state.get().contains(cid);
+    }
+
+    @Override
+    public boolean retains(Cid cid) {
+        if (retention.isZero()) {
+            return false;
+        }
+        Datastore store = datastore.now();
+        PinState pins = state.now();
+        if (store == null || pins == null) {
+            return true; // the tracker asks again when they are back
+        }
+        // A removal moves from the journal to the entries, so the journal is read first.
+        return (pins instanceof RemovedPins journal && journal.removedPin(cid).isPresent())
+                || TrashStore.contains(store, cid);
+    }
+
+    @Override
+    public void pinned(Pin pin) {
+        // The tracker needs the entry of a direct pin to replace a recursive pin that the node has kept.
+        if (size() > 0 && !isDirect(pin) && changes.offer(pin.cid())) {
+            changed.run();
+        }
+    }
+
+    @Override
+    public void unpinned(Pin pin) {
+        if (!retention.isZero()) {
+            if (!changes.offer(pin.cid())) {
+                changesMissed = true;
+            }
+            changed.run();
+        }
+    }
+
+    private static boolean isDirect(Pin pin) {
+        return pin.maxDepth() == 0 && pin.type() == PinType.DATA;
+    }
+
+    /** The entries, without looking for new removals. */
+    synchronized TrashStore store() {
+        Datastore current = datastore.get();
+        TrashStore store = opened;
+        if (store == null || !store.isIn(current)) {
+            store = new TrashStore(current, codec.get(), executors::nanoTime);
+            opened = store;
+            changesMissed = true;
+        }
+        return store;
+    }
+
+    /** Applies the setting to the journal, and the changes of the pin set to the entries. */
+    synchronized TrashStore update() {
+        TrashStore store = store();
+        if (!(state.get() instanceof RemovedPins journal)) {
+            changes.clear();
+            if (retention.isZero()) {
+                return store;
+            }
+            throw new ClusterException(
+                    ErrorCode.NOT_SUPPORTED, "the component that stores the pin set keeps no journal of removed pins");
+        }
+        try {
+            journal.recordRemovals(journal.recordsRemovals() || !retention.isZero());
+            for (int left = changes.size(); left > 0; left -= BATCH) {
+                Set<Cid> batch = new HashSet<>();
+                changes.drainTo(batch, BATCH);
+                apply(store, journal, batch);
+            }
+            if (changesMissed || retention.isZero()) {
+                changesMissed = false;
+                scan(journal, batch -> apply(store, journal, batch));
+            }
+            // Switching the journal off empties it, so its removals became entries first and their copies are released.
+            journal.recordRemovals(!retention.isZero());
+        } catch (RuntimeException e) {
+            changesMissed = true;
+            throw e;
+        }
+        return store;
+    }
+
+    /** Deletes a batch of removals that could not become entries, and returns their CIDs. */
+    synchronized List<Cid> discardRemovals() {
+        List<Cid> cids = new ArrayList<>();
+        if (changesMissed && state.get() instanceof RemovedPins journal) {
+            try (Cursor<Cid> all = journal.removedCids()) {
+                for (Cid cid = all.next(); cid != null; cid = cids.size() < BATCH ? all.next() : null) {
+                    cids.add(cid);
+                }
+            }
+            store().discard(journal, cids);
+        }
+        return cids;
+    }
+
+    private static void scan(RemovedPins journal, Consumer<Set<Cid>> batches) {
+        if (!journal.recordsRemovals()) {
+            return;
+        }
+        Set<Cid> batch = new HashSet<>();
+        try (Cursor<Cid> all = journal.removedCids()) {
+            for (Cid cid = all.next(); cid != null; cid = all.next()) {
+                batch.add(cid);
+                if (batch.size() == BATCH) {
+                    batches.accept(batch);
+                    batch.clear();
+                }
+            }
+        }
+        batches.accept(batch);
+    }
+
+    private void apply(TrashStore store, RemovedPins journal, Set<Cid> cids) {
+        PinSizes known = sizes.now();
+        store.adopt(
+                journal,
+                cids,
+                executors.clock().millis(),
+                cid -> known == null ? -1 : known.size(cid).orElse(-1));
+        // A second write: an unpin that happens meanwhile is safe in the journal, which this one does not touch.
+        PinState pins = state.get();
+        List<TrashEntry> pinnedAgain = new ArrayList<>();
+        for (Cid cid : cids) {
+            TrashEntry entry = store.get(cid);
+            if (entry != null && pins.get(cid).filter(pin -> !isDirect(pin)).isPresent()) {
+                pinnedAgain.add(entry);
+            }
+        }
+        store.remove(pinnedAgain);
+    }
+}

@@ -1,0 +1,95 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.time.Duration;
+import org.pinion.ipld.dag.DagPb;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.RepoStat;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.IpfsRepo;
+import org.pinion.spi.ipfsnode.NodeBlocks;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/** Asks this peer's IPFS node about the copies in the trash and about its free space. Any thread; blocks. */
+final class NodeCopies {
+    private static final Duration WAIT = Duration.ofSeconds(10);
+
+    /** The assumed size of a copy whose root block does not tell it. */
+    private static final long UNKNOWN_BYTES = 1 << 20;
+
+    private final Part<IpfsConnector> node;
+    private final Part<IpfsBlocks> blocks;
+    private final Part<IpfsRepo> repo;
+    private final Part<NodeBlocks> embedded;
+
+    NodeCopies(Parts parts) {
+        node = parts.of(IpfsConnector.class);
+        blocks = parts.of(IpfsBlocks.class);
+        repo = parts.of(IpfsRepo.class);
+        embedded = parts.of(NodeBlocks.class);
+    }
+
+    /** Whether the node has the pin, and so all of its blocks. */
+    boolean isHeld(Pin pin) {
+        return pin.type() != PinType.META
+                && Waits.await(node.get().pinStatus(pin), WAIT, "asking the IPFS node for " + pin.cid())
+                        .isPinned(pin.maxDepth());
+    }
+
+    /** About how many bytes releasing an entry frees on this peer. */
+    long bytesHeld(TrashEntry entry) {
+        Pin pin = entry.pin();
+        if (!isHeld(pin)) {
+            return 0;
+        }
+        if (entry.bytes() >= 0) {
+            return entry.bytes();
+        }
+        try {
+            byte[] root = block(pin.cid());
+            if (pin.maxDepth() == 0 || pin.cid().codec() == Cid.RAW) {
+                return root.length;
+            }
+            if (pin.cid().codec() == Cid.DAG_PB) {
+                return root.length
+                        + DagPb.decode(root).links().stream()
+                                .mapToLong(link -> Math.max(0, Math.min(link.tsize(), Integer.MAX_VALUE * 1024L)))
+                                .sum();
+            }
+            return pin.type() == PinType.SHARD ? Math.max(pin.options().shardSize(), UNKNOWN_BYTES) : UNKNOWN_BYTES;
+        } catch (ClusterException | IllegalArgumentException unreadable) {
+            return UNKNOWN_BYTES;
+        }
+    }
+
+    /** Reads a block, from the network if the node lacks it. */
+    byte[] block(Cid cid) {
+        return Waits.await(blocks.get().getBlock(cid), WAIT, "reading the block " + cid);
+    }
+
+    /** Whether the node is another program, whose garbage collection does not ask the trash for space. */
+    boolean isExternal() {
+        return repo.now() != null && embedded.now() == null;
+    }
+
+    RepoStat stat() {
+        return Waits.await(repo.get().stat(), WAIT.multipliedBy(6), "asking the IPFS node for its size");
+    }
+}

@@ -1,0 +1,132 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.query.QueryHandler;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.PinState;
+
+/** Assembles the trash and registers its services. */
+@Component(
+        name = "org.pinion.maintenance.trash",
+        service = {},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class TrashComponent {
+    private final Parts parts;
+    private final LocalTrash trash;
+    private final TrashReleases releases;
+    private final TrashUpkeep upkeep;
+    private final TrashEndpoints endpoints;
+    private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
+    private volatile int highWaterPercent;
+
+    /** Starts the trash with its section of service.json. The services that it uses need not be available yet. */
+    @Activate
+    public TrashComponent(BundleContext context, Map<String, Object> section, @Reference Executors executors) {
+        parts = new Parts(context);
+        NodeCopies copies = new NodeCopies(parts);
+        trash = new LocalTrash(executors, parts, this::pinsetChanged);
+        releases = new TrashReleases(executors, parts, trash, copies);
+        upkeep = new TrashUpkeep(executors, trash, releases, copies);
+        endpoints = new TrashEndpoints(executors.clock(), parts, copies);
+        read(section);
+        register(context, PinsetListener.class, trash);
+        register(context, UnpinRetention.class, trash);
+        register(context, ReclaimableContent.class, releases);
+        register(context, StatusListener.class, upkeep);
+        register(context, ProblemSource.class, upkeep);
+        register(context, FigureSource.class, this::figures);
+        register(context, EndpointProvider.class, endpoints);
+        new TrashQueries(executors.clock(), parts, trash, releases, copies)
+                .handlers()
+                .forEach(handler -> register(context, QueryHandler.class, handler));
+        for (Class<?> needed : List.of(Datastore.class, PinState.class, PinCodec.class)) {
+            parts.of(needed).listen(this::reconfigure);
+        }
+        reconfigure();
+    }
+
+    private <T> void register(BundleContext context, Class<T> type, T service) {
+        registrations.add(context.registerService(type, service, null));
+    }
+
+    /** Applies changed settings, also to the pins that are in the trash. */
+    @Modified
+    void modified(Map<String, Object> section) {
+        read(section);
+        reconfigure();
+    }
+
+    private void read(Map<String, Object> section) {
+        SectionValues values = SectionValues.of(section);
+        trash.retention(values.duration("retention"));
+        highWaterPercent = values.count("kubo_high_water");
+    }
+
+    private void reconfigure() {
+        upkeep.reconfigure(highWaterPercent);
+    }
+
+    private void pinsetChanged() {
+        upkeep.changed();
+    }
+
+    private List<Figure> figures() {
+        List<Figure> figures = new ArrayList<>();
+        figures.add(Figure.gauge("pinion_trash_pins", "Removed pins in this peer's trash", trash.size()));
+        figures.add(Figure.counter(
+                "pinion_trash_restored", "Pins restored from the trash at this peer", endpoints.restored()));
+        for (TrashReleases.Reason reason : TrashReleases.Reason.values()) {
+            figures.add(Figure.counter(
+                            "pinion_trash_released",
+                            "Pins removed from this peer's trash for good",
+                            releases.count(reason))
+                    .with("reason", reason.text()));
+        }
+        return figures;
+    }
+
+    /** Stops the trash. The tracker keeps its content for {@link UnpinRetention#MAX_ABSENCE}. */
+    @Deactivate
+    void close() {
+        registrations.forEach(ServiceRegistration::unregister);
+        parts.close();
+        releases.close();
+        upkeep.close();
+    }
+}

@@ -1,0 +1,38 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+
+/**
+ * A removed pin in this peer's trash.
+ *
+ * @param pin the pin as it was before its removal
+ * @param unpinnedMillis the wall clock when this peer learned of the unpin, in milliseconds since the epoch; only for display
+ *     and selection
+ * @param uptimeMillis the {@link TrashStore#uptimeMillis} at that moment, by which the entry expires
+ * @param bytes the size of one copy; negative if unknown
+ */
+record TrashEntry(Pin pin, long unpinnedMillis, long uptimeMillis, long bytes) {
+    Cid cid() {
+        return pin.cid();
+    }
+
+    /** Whether a user can pin and unpin it. Shards and cluster DAGs are parts of their meta pin. */
+    boolean isWhole() {
+        return pin.type() != PinType.SHARD && pin.type() != PinType.CLUSTER_DAG;
+    }
+}

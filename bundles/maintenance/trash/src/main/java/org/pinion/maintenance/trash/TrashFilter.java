@@ -1,0 +1,51 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.pinion.spi.Pin;
+
+/**
+ * Selects pins in the trash. The times are by the clock of the peer that asks, in milliseconds since the epoch.
+ *
+ * @param sinceMillis the earliest unpin
+ * @param untilMillis the latest unpin
+ * @param name a part of the name; empty for any
+ * @param wholeName whether the name must be equal
+ */
+record TrashFilter(long sinceMillis, long untilMillis, String name, boolean wholeName) {
+    static TrashFilter named(String name) {
+        return new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, name, true);
+    }
+
+    static TrashFilter of(Map<String, ?> request) {
+        return new TrashFilter(
+                Documents.number(request, "since"),
+                Documents.number(request, "until"),
+                Documents.text(request, "name"),
+                Documents.flag(request, "whole_name"));
+    }
+
+    Map<String, Object> document() {
+        return new HashMap<>(Map.of("since", sinceMillis, "until", untilMillis, "name", name, "whole_name", wholeName));
+    }
+
+    boolean matches(Pin pin, long unpinnedMillis) {
+        String pinName = pin.options().name();
+        return unpinnedMillis >= sinceMillis
+                && unpinnedMillis <= untilMillis
+                && (wholeName ? pinName.equals(name) : pinName.contains(name));
+    }
+}

@@ -1,0 +1,253 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.PinText;
+
+/**
+ * One {@code trash restore}. Reading the cursor does the work, a page of pins at a time, and yields a line for each pin. It fails
+ * after the last line if a pin was not restored. For one thread at a time; blocks.
+ */
+final class TrashRestore implements Cursor<Map<String, Object>> {
+    private final Services services;
+    private final ClusterTrash cluster;
+    private final TrashSelection selection;
+    private final Request request;
+    private final Queue<Map<String, Object>> lines = new ArrayDeque<>();
+    private @Nullable Cid after;
+    private boolean more = true;
+    private long restored;
+    private long refused;
+
+    /**
+     * What a restore works with.
+     *
+     * @param clock the wall clock
+     * @param state the pin set
+     * @param text writes the pins for the import
+     * @param importer writes pins with their creation time, and allocates the copies that they lack
+     * @param done called with the number of pins after each write
+     */
+    record Services(InstantSource clock, PinState state, PinText text, PinsetImport importer, IntConsumer done) {}
+
+    /**
+     * What to restore.
+     *
+     * @param arguments CIDs and names; if there are none, the filter selects the pins
+     * @param filter selects pins by time and name
+     * @param force whether a pin is restored although no copy is known
+     * @param dryRun whether nothing is written
+     */
+    record Request(List<String> arguments, TrashFilter filter, boolean force, boolean dryRun) {}
+
+    TrashRestore(Services services, ClusterTrash cluster, TrashSelection selection, Request request) {
+        this.services = services;
+        this.cluster = cluster;
+        this.selection = selection;
+        this.request = request;
+    }
+
+    @Override
+    public @Nullable Map<String, Object> next() {
+        while (lines.isEmpty() && more) {
+            restore(nextPins());
+        }
+        if (lines.isEmpty()) {
+            checkComplete();
+        }
+        return lines.poll();
+    }
+
+    private List<TrashedPin> nextPins() {
+        if (!request.arguments.isEmpty()) {
+            more = false;
+            return selection.resolve(request.arguments);
+        }
+        ClusterTrash.Page page = cluster.page(request.filter, after);
+        more = page.more();
+        after = page.last();
+        return page.pins();
+    }
+
+    private void checkComplete() {
+        if (refused > 0) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    refused + " of " + TrashText.count(refused + restored, "pin") + " cannot be restored");
+        }
+        if (restored > 0 && request.arguments.isEmpty() && cluster.lostPeers()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "a peer stopped responding during the restore" + TrashText.doubts(cluster)
+                            + "; run it again for the rest");
+        }
+        if (restored == 0) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "no pin in the trash matches" + TrashText.doubts(cluster) + "; \"trash ls\" lists what it has");
+        }
+    }
+
+    private void restore(List<TrashedPin> pins) {
+        Instant now = services.clock.instant();
+        List<Pin> writes = new ArrayList<>();
+        List<Map<String, Object>> results = new ArrayList<>();
+        int accepted = 0;
+        for (TrashedPin trashed : pins) {
+            try {
+                List<TrashedPin> parts = parts(trashed);
+                List<PeerId> holders = checkCopies(trashed, parts);
+                // With the cluster DAG in the pin set, no concurrent unpin takes the shards for unused.
+                for (PinType type : List.of(PinType.CLUSTER_DAG, PinType.SHARD)) {
+                    write(parts.stream()
+                            .filter(part -> part.pin().type() == type)
+                            .map(part -> part.restored(cluster.members(), now))
+                            .toList());
+                }
+                writes.add(trashed.restored(cluster.members(), now));
+                results.add(accepted(trashed, holders, trashed.pin().isExpired(now)));
+                accepted++;
+            } catch (ClusterException | IllegalArgumentException e) {
+                refused++;
+                results.add(line(
+                        trashed,
+                        false,
+                        List.of(),
+                        false,
+                        "cannot restore " + TrashText.label(trashed.pin()) + ": " + e.getMessage()));
+            }
+        }
+        write(writes);
+        restored += accepted;
+        lines.addAll(results);
+        if (accepted > 0 && !request.dryRun) {
+            services.done.accept(accepted);
+        }
+    }
+
+    /** The cluster DAG and the shards that have to be restored with a pin. */
+    private List<TrashedPin> parts(TrashedPin trashed) {
+        if (trashed.pin().type() != PinType.META) {
+            return List.of();
+        }
+        TrashSelection.ShardedParts parts = selection.parts(trashed.pin());
+        if (parts.missing() > 0) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "the trash no longer has " + parts.missing() + " of its shards" + TrashText.doubts(cluster));
+        }
+        return parts.found();
+    }
+
+    /** Returns the peers that have the content or a part of it. */
+    private List<PeerId> checkCopies(TrashedPin trashed, List<TrashedPin> parts) {
+        List<TrashedPin> content = trashed.pin().type() == PinType.META
+                ? parts.stream()
+                        .filter(part -> part.pin().type() == PinType.SHARD)
+                        .toList()
+                : List.of(trashed);
+        long lost = content.stream().filter(part -> part.holders().isEmpty()).count();
+        if (lost > 0 && !request.force) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "no copy " + (parts.isEmpty() ? "" : "of " + lost + " of its shards ") + "is left in the trash"
+                            + TrashText.doubts(cluster) + "; --force pins it anyway, in case another node has it");
+        }
+        return lost > 0
+                ? List.of()
+                : (content.isEmpty() ? parts : content)
+                        .stream()
+                                .flatMap(part -> part.holders().stream())
+                                .distinct()
+                                .toList();
+    }
+
+    private Map<String, Object> accepted(TrashedPin trashed, List<PeerId> holders, boolean expired) {
+        String message = (request.dryRun ? "would restore " : "restored ")
+                + TrashText.label(trashed.pin())
+                + (holders.isEmpty()
+                        ? "; no complete copy is known, so the peers will search for the content"
+                        : " from "
+                                + holders.stream().map(cluster::name).sorted().collect(Collectors.joining(", ")))
+                + (expired ? "; it had expired, so it has no expiry now" : "");
+        return line(trashed, !request.dryRun, holders, expired, message);
+    }
+
+    private Map<String, Object> line(
+            TrashedPin trashed, boolean written, List<PeerId> holders, boolean expiryRemoved, String message) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("cid", trashed.pin().cid().toString());
+        line.put("name", trashed.pin().options().name());
+        line.put("restored", written);
+        line.put("holders", holders.stream().map(cluster::name).sorted().toList());
+        line.put("expiry_removed", expiryRemoved);
+        line.put("message", message);
+        return line;
+    }
+
+    private void write(List<Pin> pins) {
+        // A pin that somebody added meanwhile keeps its newer options.
+        String text = pins.stream()
+                .filter(pin -> !services.state.contains(pin.cid()))
+                .map(services.text::line)
+                .collect(Collectors.joining());
+        if (request.dryRun || text.isEmpty()) {
+            return;
+        }
+        long expired = 0;
+        try (Cursor<PinsetImport.Progress> run = services.importer.start(
+                new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
+                new PinsetImport.Wishes(false, false, false))) {
+            for (PinsetImport.Progress progress = run.next(); progress != null; progress = run.next()) {
+                expired = progress.expired();
+            }
+        } catch (ClusterException e) {
+            String reason = (e.getCause() instanceof ClusterException cause ? cause : e).getMessage();
+            throw new ClusterException(
+                    e.code(), "the restore stopped: " + reason + "; the rest is still in the trash", e);
+        }
+        if (expired > 0) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    TrashText.count(expired, "pin") + " expired during the restore; run it again");
+        }
+    }
+
+    @Override
+    public void close() {
+        more = false;
+    }
+}

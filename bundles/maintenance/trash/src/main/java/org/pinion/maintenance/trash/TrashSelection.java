@@ -1,0 +1,135 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.state.PinState;
+
+/** Finds the pins that the arguments of a command name, and the parts of sharded pins. For one thread at a time; blocks. */
+final class TrashSelection {
+    private static final int MAX_NAMED = 5;
+
+    private final ClusterTrash cluster;
+    private final PinState state;
+    private final NodeCopies copies;
+
+    /**
+     * The parts of a sharded pin that are not in the pin set.
+     *
+     * @param found those in the trash: the cluster DAG first, then the shards
+     * @param missing the shards that are not in the trash either
+     */
+    record ShardedParts(List<TrashedPin> found, int missing) {}
+
+    TrashSelection(ClusterTrash cluster, PinState state, NodeCopies copies) {
+        this.cluster = cluster;
+        this.state = state;
+        this.copies = copies;
+    }
+
+    /**
+     * The pins with those CIDs or names, each once.
+     *
+     * @throws ClusterException if an argument names no pin in the trash, or several
+     */
+    List<TrashedPin> resolve(List<String> arguments) {
+        Map<Cid, TrashedPin> byCid = cluster.lookup(arguments.stream()
+                .map(TrashSelection::cid)
+                .filter(Objects::nonNull)
+                .toList());
+        Map<Cid, TrashedPin> selected = new LinkedHashMap<>();
+        for (String argument : arguments) {
+            Cid cid = cid(argument);
+            TrashedPin found = cid == null ? null : byCid.get(cid);
+            found = found == null ? named(argument, cid) : found;
+            if (found.pin().type() == PinType.SHARD || found.pin().type() == PinType.CLUSTER_DAG) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST, argument + " is a part of sharded content; name the content's own CID");
+            }
+            selected.put(found.pin().cid(), found);
+        }
+        return List.copyOf(selected.values());
+    }
+
+    private static @Nullable Cid cid(String argument) {
+        try {
+            return Cid.parse(argument.startsWith("/ipfs/") ? argument.substring("/ipfs/".length()) : argument);
+        } catch (IllegalArgumentException name) {
+            return null;
+        }
+    }
+
+    private TrashedPin named(String name, @Nullable Cid cid) {
+        if (name.isEmpty()) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "an argument is empty; give a CID or a name");
+        }
+        if (cid != null && state.contains(cid)) {
+            throw new ClusterException(ErrorCode.NOT_FOUND, name + " is pinned, so it is not in the trash");
+        }
+        ClusterTrash.Page page = cluster.latest(TrashFilter.named(name), MAX_NAMED);
+        if (page.pins().isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "the trash has no pin with the CID or name \"" + name + "\"" + TrashText.doubts(cluster)
+                            + "; \"trash ls\" lists what it has");
+        }
+        if (page.pins().size() > 1) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "several pins in the trash have the name \"" + name
+                            + "\"; give one of their CIDs, latest unpin first: "
+                            + page.pins().stream()
+                                    .map(found -> found.pin().cid().toString())
+                                    .collect(Collectors.joining(", "))
+                            + (page.more() ? ", and more" : ""));
+        }
+        return page.pins().get(0);
+    }
+
+    /**
+     * The parts of a meta pin. A part that is still in the pin set, because other content shares it, is left out.
+     *
+     * @throws ClusterException if its cluster DAG, which lists the shards, is gone
+     */
+    ShardedParts parts(Pin meta) {
+        Cid dag = meta.reference();
+        List<TrashedPin> found = new ArrayList<>();
+        if (dag != null && !state.contains(dag)) {
+            found.addAll(cluster.lookup(List.of(dag)).values());
+        }
+        if (dag == null || (found.isEmpty() && !state.contains(dag))) {
+            throw new ClusterException(ErrorCode.NOT_FOUND, "the list of its shards is no longer in the trash");
+        }
+        List<Cid> shards = DagLinks.of(dag, copies.block(dag)).stream()
+                .distinct()
+                .filter(shard -> !state.contains(shard))
+                .toList();
+        Collection<TrashedPin> trashed = cluster.lookup(shards).values();
+        found.addAll(trashed);
+        return new ShardedParts(found, shards.size() - trashed.size());
+    }
+}

@@ -1,0 +1,236 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.RemovedPins;
+import org.pinion.spi.state.UnpinHolds;
+
+/**
+ * The entries of the trash in one datastore, at most one for each CID. Entries age by an uptime clock, which runs only while the
+ * peer does, so neither a jump of the wall clock nor downtime expires them. Writes are not synced: a lost write leaves the
+ * removal in the journal, or an entry whose copy is gone. Any thread; blocks on the disk.
+ *
+ * <pre>
+ * META  "trash/clock"                 8 bytes uptime, ms
+ * META  "trash/e/" CID                8 bytes uptime | 8 bytes wall clock, ms | 8 bytes size | the pin as protobuf
+ * META  "trash/t/" 8 bytes uptime CID    empty; orders the entries by age
+ * </pre>
+ */
+final class TrashStore {
+    private static final byte[] CLOCK = ascii("trash/clock");
+    private static final byte[] ENTRIES = ascii("trash/e/");
+    private static final byte[] ENTRIES_END = ascii("trash/e0");
+    private static final byte[] AGES = ascii("trash/t/");
+    private static final byte[] AGES_END = ascii("trash/t0");
+    private static final int HEAD_BYTES = 3 * Long.BYTES;
+
+    private final Datastore store;
+    private final PinCodec codec;
+    private final LongSupplier nanoTime;
+    private final long openedNanos;
+    private final long openedUptimeMillis;
+    private volatile long size;
+
+    /** No entry is older. Scans start here, so that they do not pass the tombstones of released entries. */
+    private long oldestUptimeMillis;
+
+    /** Counts the entries, which takes about a second per million. */
+    TrashStore(Datastore store, PinCodec codec, LongSupplier nanoTime) {
+        this.store = store;
+        this.codec = codec;
+        this.nanoTime = nanoTime;
+        openedNanos = nanoTime.getAsLong();
+        byte[] clock = store.get(Space.META, CLOCK);
+        openedUptimeMillis = clock == null ? 0 : ByteBuffer.wrap(clock).getLong();
+        long count = 0;
+        try (Cursor<Datastore.Row> rows = store.scan(Space.META, AGES, AGES_END)) {
+            while (rows.next() != null) {
+                count++;
+            }
+        }
+        size = count;
+    }
+
+    /** Whether a datastore has an entry. Needs no open store, so the tracker never waits for the count. */
+    static boolean contains(Datastore store, Cid cid) {
+        return store.contains(Space.META, entryKey(cid));
+    }
+
+    boolean isIn(Datastore other) {
+        return store.equals(other);
+    }
+
+    long size() {
+        return size;
+    }
+
+    /** The uptime clock in milliseconds. */
+    long uptimeMillis() {
+        return openedUptimeMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - openedNanos);
+    }
+
+    /** Saves the uptime clock. After a crash it continues from the saved value. */
+    synchronized void saveClock() {
+        store.write(withClock(new WriteBatch(Purpose.MAKING_ROOM)), Datastore.Durability.LATER);
+    }
+
+    private WriteBatch withClock(WriteBatch batch) {
+        return batch.put(
+                Space.META,
+                CLOCK,
+                ByteBuffer.allocate(Long.BYTES).putLong(uptimeMillis()).array());
+    }
+
+    @Nullable
+    TrashEntry get(Cid cid) {
+        byte[] value = store.get(Space.META, entryKey(cid));
+        return value == null ? null : decode(value);
+    }
+
+    /** The entries behind a CID, or all if it is null, in the order of their CIDs. */
+    Cursor<TrashEntry> list(@Nullable Cid after) {
+        byte[] from = after == null ? ENTRIES : Arrays.copyOf(entryKey(after), ENTRIES.length + after.size() + 1);
+        return store.scan(Space.META, from, ENTRIES_END).map(row -> decode(row.value()));
+    }
+
+    /** Moves removals from the journal into entries, in one write. A removal that was no unpin is only forgotten. */
+    synchronized void adopt(RemovedPins journal, Set<Cid> cids, long nowMillis, ToLongFunction<Cid> sizes) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        long uptime = uptimeMillis();
+        long added = 0;
+        for (Cid cid : cids) {
+            Pin pin = journal.removedPin(cid).orElse(null);
+            if (pin == null) {
+                continue;
+            }
+            journal.forgetRemoval(batch, cid);
+            if (UnpinHolds.of(store, cid) != UnpinHolds.Hold.KEPT) {
+                added += stageRemoval(batch, cid) ? 0 : 1;
+                batch.put(
+                        Space.META,
+                        entryKey(cid),
+                        encode(new TrashEntry(pin, nowMillis, uptime, sizes.applyAsLong(cid))));
+                batch.put(Space.META, ageKey(uptime, cid.bytes()), new byte[0]);
+            }
+        }
+        if (!batch.isEmpty()) {
+            store.write(withClock(batch), Datastore.Durability.LATER);
+            size += added;
+        }
+    }
+
+    /** Deletes journal entries without adopting them, which a disk allows that is too full for anything but deletions. */
+    void discard(RemovedPins journal, Collection<Cid> cids) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        cids.forEach(cid -> journal.forgetRemoval(batch, cid));
+        store.write(batch, Datastore.Durability.LATER);
+    }
+
+    /** The oldest entries, at most {@code limit}, oldest first. */
+    synchronized List<TrashEntry> oldest(int limit) {
+        List<TrashEntry> found = new ArrayList<>();
+        try (Cursor<Datastore.Row> rows = store.scan(Space.META, ageKey(oldestUptimeMillis, new byte[0]), AGES_END)) {
+            for (Datastore.Row row = rows.next(); row != null; row = found.size() < limit ? rows.next() : null) {
+                TrashEntry entry =
+                        get(Cid.ofBytes(Arrays.copyOfRange(row.key(), AGES.length + Long.BYTES, row.key().length)));
+                if (entry != null) {
+                    found.add(entry);
+                }
+            }
+        }
+        oldestUptimeMillis = found.isEmpty() ? uptimeMillis() : found.get(0).uptimeMillis();
+        return found;
+    }
+
+    /** Deletes entries, except those that a later unpin has replaced since they were read. Returns the deleted CIDs. */
+    synchronized List<Cid> remove(List<TrashEntry> entries) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        List<Cid> removed = new ArrayList<>();
+        for (TrashEntry entry : entries) {
+            if (entry.equals(get(entry.cid())) && stageRemoval(batch, entry.cid())) {
+                removed.add(entry.cid());
+            }
+        }
+        if (!removed.isEmpty()) {
+            store.write(batch, Datastore.Durability.LATER);
+            size -= removed.size();
+        }
+        return removed;
+    }
+
+    private boolean stageRemoval(WriteBatch batch, Cid cid) {
+        byte[] value = store.get(Space.META, entryKey(cid));
+        if (value != null) {
+            batch.delete(Space.META, entryKey(cid));
+            batch.delete(Space.META, ageKey(ByteBuffer.wrap(value).getLong(), cid.bytes()));
+        }
+        return value != null;
+    }
+
+    private byte[] encode(TrashEntry entry) {
+        byte[] pin = codec.encode(entry.pin());
+        return ByteBuffer.allocate(HEAD_BYTES + pin.length)
+                .putLong(entry.uptimeMillis())
+                .putLong(entry.unpinnedMillis())
+                .putLong(entry.bytes())
+                .put(pin)
+                .array();
+    }
+
+    private TrashEntry decode(byte[] value) {
+        ByteBuffer head = ByteBuffer.wrap(value);
+        long uptime = head.getLong();
+        long unpinned = head.getLong();
+        long bytes = head.getLong();
+        return new TrashEntry(
+                codec.decode(Arrays.copyOfRange(value, HEAD_BYTES, value.length)), unpinned, uptime, bytes);
+    }
+
+    private static byte[] entryKey(Cid cid) {
+        ByteBuffer key = ByteBuffer.allocate(ENTRIES.length + cid.size()).put(ENTRIES);
+        cid.writeTo(key);
+        return key.array();
+    }
+
+    private static byte[] ageKey(long uptimeMillis, byte[] cid) {
+        return ByteBuffer.allocate(AGES.length + Long.BYTES + cid.length)
+                .put(AGES)
+                .putLong(uptimeMillis)
+                .put(cid)
+                .array();
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,110 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.config.GoDuration;
+
+/** The texts that the commands of the trash show. Pure. */
+final class TrashText {
+    private static final int MAX_NAME_CHARS = 100;
+
+    private TrashText() {}
+
+    static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** A pin's CID with its name. */
+    static String label(Pin pin) {
+        return pin.cid() + (pin.options().name().isEmpty() ? "" : " (" + name(pin) + ")");
+    }
+
+    /** A pin's name on one line. */
+    private static String name(Pin pin) {
+        String name = pin.options().name().replaceAll("\\p{Cc}", " ");
+        return name.length() > MAX_NAME_CHARS ? name.substring(0, MAX_NAME_CHARS) + "..." : name;
+    }
+
+    /** Why something may be missing from the trash, in parentheses; empty if all peers responded and have one. */
+    static String doubts(ClusterTrash cluster) {
+        if (!cluster.silentPeers().isEmpty()) {
+            return " (no response from " + String.join(", ", cluster.silentPeers()) + ")";
+        }
+        return cluster.isOff() ? " (the trash is off: maintenance.trash.retention is 0s)" : "";
+    }
+
+    /** The table of {@code trash ls}, followed by what it may lack. */
+    static String listing(ClusterTrash cluster, ClusterTrash.Page page, long nowMillis) {
+        List<String> lines = new ArrayList<>();
+        if (page.pins().isEmpty()) {
+            lines.add(
+                    cluster.isOff()
+                            ? "The trash is off. Set maintenance.trash.retention on each peer to keep unpinned content."
+                            : "No pins found in the trash.");
+        } else {
+            List<List<String>> rows = new ArrayList<>();
+            rows.add(List.of("CID", "UNPINNED", "KEPT FOR", "COPIES", "NAME"));
+            page.pins().forEach(found -> rows.add(row(found, nowMillis)));
+            lines.addAll(table(rows));
+        }
+        if (page.more()) {
+            lines.add("There are more pins. Use --limit, --name, --since or --until.");
+        }
+        for (PeerId peer : cluster.members()) {
+            if (!cluster.error(peer).isEmpty()) {
+                lines.add("No response from " + cluster.name(peer) + ": " + cluster.error(peer));
+            }
+        }
+        return String.join("\n", lines);
+    }
+
+    private static List<String> row(TrashedPin found, long nowMillis) {
+        return List.of(
+                found.pin().cid().toString(),
+                duration(nowMillis - found.unpinnedMillis()) + " ago",
+                duration(found.expiresMillis() - nowMillis),
+                found.pin().type() == PinType.META
+                        ? "sharded"
+                        : String.valueOf(found.holders().size()),
+                name(found.pin()));
+    }
+
+    private static String duration(long millis) {
+        return GoDuration.format(Duration.ofSeconds(Math.max(0, millis) / 1000));
+    }
+
+    private static List<String> table(List<List<String>> rows) {
+        int[] widths = new int[rows.get(0).size()];
+        for (List<String> row : rows) {
+            Arrays.setAll(
+                    widths, column -> Math.max(widths[column], row.get(column).length()));
+        }
+        return rows.stream()
+                .map(row -> IntStream.range(0, widths.length)
+                        .mapToObj(column -> row.get(column)
+                                + " ".repeat(widths[column] - row.get(column).length()))
+                        .collect(Collectors.joining("  "))
+                        .stripTrailing())
+                .toList();
+    }
+}

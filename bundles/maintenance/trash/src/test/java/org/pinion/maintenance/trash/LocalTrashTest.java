@@ -1,0 +1,283 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.OTHER;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.SELF;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.direct;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.everywhere;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.on;
+import static org.pinion.maintenance.trash.TrashPeer.RETENTION;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.spi.RepoStat;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.state.UnpinHolds;
+
+/** When a peer's IPFS node keeps unpinned content, and when it stops doing so. */
+class LocalTrashTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final TrashPeer peer = new TrashPeer();
+    private final ManualExecutors time = peer.world.executors;
+
+    private void trash(int... numbers) {
+        for (int number : numbers) {
+            peer.pin(everywhere(number));
+            peer.unpin(everywhere(number));
+        }
+    }
+
+    private TrackerStatus status(int number) {
+        return peer.tracker
+                .status(cid(number))
+                .toCompletableFuture()
+                .join()
+                .status()
+                .status();
+    }
+
+    @Test
+    void unpinnedContentStaysUntilItsRetentionEnds() {
+        trash(1);
+        assertThat(status(1)).isEqualTo(TrackerStatus.UNPINNED);
+        time.advance(RETENTION.minus(MINUTE));
+        trash(2);
+        assertThat(peer.held()).containsExactly(1, 2);
+
+        time.advance(MINUTE.plusSeconds(1));
+        assertThat(peer.held()).containsExactly(2);
+        assertThat(peer.figure("pinion_trash_pins")).isOne();
+    }
+
+    @Test
+    void withoutRetentionNothingIsRecordedOrKept() {
+        trash(1);
+        peer.trash.modified(TrashPeer.section(Duration.ZERO));
+        assertThat(peer.held()).isEmpty();
+
+        trash(2);
+        assertThat(peer.held()).isEmpty();
+        assertThat(peer.state.removedPin(cid(2))).isEmpty();
+        assertThat(peer.figure("pinion_trash_pins")).isZero();
+    }
+
+    @Test
+    void contentThatIsPinnedAgainIsNeverReleased() {
+        trash(1, 2);
+        peer.pin(everywhere(1));
+        assertThat(peer.figure("pinion_trash_pins")).isOne();
+        peer.write(batch -> peer.state.put(batch, everywhere(2))); // nobody has been notified yet
+
+        peer.service(ReclaimableContent.class).releaseAll();
+        assertThat(peer.held()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aSecondUnpinGetsTheWholeRetention() {
+        trash(1);
+        time.advance(RETENTION.minus(MINUTE));
+        trash(1);
+        time.advance(RETENTION.minus(MINUTE));
+        assertThat(peer.held()).containsExactly(1);
+        time.advance(MINUTE.multipliedBy(2));
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void aMovedCopyIsNoTrash() {
+        peer.pin(on(1, SELF));
+        peer.pin(on(1, OTHER));
+        assertThat(peer.held()).isEmpty();
+        assertThat(peer.figure("pinion_trash_pins")).isZero();
+    }
+
+    @Test
+    void aTrashedCopyThatIsPinnedElsewhereStaysUntilItIsReplicated() {
+        peer.world.replicas = pin -> CompletableFuture.completedFuture(false);
+        trash(1);
+        peer.pin(on(1, OTHER));
+        time.advance(RETENTION.plus(MINUTE));
+        assertThat(peer.held()).containsExactly(1);
+
+        peer.world.replicas = pin -> CompletableFuture.completedFuture(true);
+        time.advance(MINUTE);
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void aDirectPinReplacesTheRecursiveOneThatWasKept() {
+        trash(1);
+        peer.pin(direct(1));
+        assertThat(peer.world.ipfs.unpinning).containsKey(cid(1));
+        assertThat(peer.world.ipfs.held).containsEntry(cid(1), IpfsPinStatus.DIRECT);
+        assertThat(status(1)).isEqualTo(TrackerStatus.PINNED);
+    }
+
+    @Test
+    void anUnpinThatNobodyHeardOfIsKeptThroughAStartAndExpires() {
+        peer.pin(everywhere(1));
+        peer.trash.close();
+        peer.stopTracker();
+        peer.unpin(everywhere(1));
+
+        peer.startTracker();
+        time.advance(MINUTE);
+        assertThat(peer.held()).containsExactly(1);
+        peer.startTrash(RETENTION);
+        time.advance(RETENTION.minus(MINUTE));
+        assertThat(peer.held()).containsExactly(1);
+        time.advance(MINUTE.multipliedBy(2));
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void aStartWithTheTrashSwitchedOffReleasesIt() {
+        trash(1);
+        peer.trash.close();
+        trash(2);
+        peer.startTrash(Duration.ZERO);
+        assertThat(peer.held()).isEmpty();
+        assertThat(peer.state.recordsRemovals()).isFalse();
+    }
+
+    @Test
+    void aTrashThatNeverReturnsLeaksNothing() {
+        trash(1);
+        time.pause(); // closing a manual lane drops all timers, so the tracker must set its own afterwards
+        peer.trash.close();
+        time.run();
+        trash(2);
+        time.advance(UnpinRetention.MAX_ABSENCE.minus(MINUTE));
+        assertThat(peer.held()).containsExactly(1, 2);
+
+        time.advance(MINUTE);
+        trash(3);
+        assertThat(peer.held()).isEmpty();
+        assertThat(peer.state.removedCids().next()).isNull();
+    }
+
+    @Test
+    void neitherTheWallClockNorDowntimeAgesTheTrash() {
+        trash(1);
+        time.setClock(Duration.ofDays(400));
+        time.advance(RETENTION.dividedBy(2));
+        peer.trash.close();
+        peer.stopTracker();
+        time.advance(Duration.ofDays(3));
+        peer.startTrash(RETENTION);
+        peer.startTracker();
+        time.setClock(Duration.ofDays(-800));
+        time.advance(RETENTION.dividedBy(2).minus(MINUTE));
+        assertThat(peer.held()).containsExactly(1);
+        time.advance(MINUTE.multipliedBy(2));
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void aReplacedPinSetIsNoUnpin() {
+        peer.pin(everywhere(1));
+        peer.write(batch -> {
+            peer.state.remove(batch, cid(1));
+            UnpinHolds.keep(batch, cid(1));
+        });
+        peer.trash.close();
+        peer.startTrash(RETENTION);
+        assertThat(peer.figure("pinion_trash_pins")).isZero();
+        peer.service(ReclaimableContent.class).releaseAll();
+        assertThat(peer.held()).containsExactly(1);
+    }
+
+    @Test
+    void theOldestContentGivesWayFirst() {
+        trash(3, 1, 2);
+        ReclaimableContent content = peer.service(ReclaimableContent.class);
+        assertThat(content.release(TrashPeer.COPY_BYTES + 1)).isTrue();
+        assertThat(peer.held()).containsExactly(2);
+        assertThat(content.release(1)).isTrue();
+        assertThat(content.release(1)).isFalse();
+    }
+
+    @Test
+    void besideKuboOnlyTheExcessIsReleasedAlthoughKuboHasNotCollectedIt() {
+        trash(1, 2, 3, 4);
+        peer.repo = new RepoStat(850, 1000);
+        time.advance(MINUTE);
+        assertThat(peer.held()).hasSize(4);
+
+        peer.repo = new RepoStat(1000, 1000);
+        time.advance(MINUTE.multipliedBy(5));
+        assertThat(peer.held()).containsExactly(3, 4);
+
+        peer.service(StatusListener.class).statusChanged(cid(9), TrackerStatus.PIN_ERROR, "disk full: no space", 1);
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void aFullDiskIsReportedAndCanBeEmptied() {
+        trash(1);
+        peer.pin(everywhere(2));
+        peer.diskFull = true;
+        peer.unpin(everywhere(2));
+        ProblemSource problems = peer.service(ProblemSource.class);
+        assertThat(problems.problems()).isEmpty();
+        time.advance(MINUTE.multipliedBy(3));
+        assertThat(problems.problems()).extracting(Problem::code).containsExactly("trash-stuck");
+        assertThat(peer.held()).containsExactly(1, 2);
+
+        peer.service(ReclaimableContent.class).releaseAll();
+        assertThat(peer.held()).isEmpty();
+        peer.diskFull = false;
+        time.advance(MINUTE);
+        assertThat(problems.problems()).isEmpty();
+    }
+
+    @Test
+    void aFailedUnpinFailsTheReleaseAndIsRetried() {
+        trash(1);
+        peer.world.ipfs.holds = true;
+        peer.trash.modified(TrashPeer.section(Duration.ZERO));
+        CompletableFuture<Integer> again = peer.tracker.release(List.of(cid(1))).toCompletableFuture();
+        assertThat(again).isNotDone();
+        peer.world.ipfs.unpinning.get(cid(1)).completeExceptionally(new IllegalStateException("node is down"));
+        assertThatThrownBy(again::join).hasMessageContaining("node is down");
+
+        peer.world.ipfs.holds = false;
+        time.advance(MINUTE);
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void manyUnpinsAreReleasedInBatches() {
+        trash(IntStream.range(0, 3 * LocalTrash.BATCH).toArray());
+        assertThat(peer.figure("pinion_trash_pins")).isEqualTo(3 * LocalTrash.BATCH);
+        peer.service(ReclaimableContent.class).releaseAll();
+        assertThat(peer.held()).isEmpty();
+        assertThat(peer.figure("pinion_trash_released")).isEqualTo(3 * LocalTrash.BATCH);
+    }
+}
