@@ -50,10 +50,14 @@ class CapacityTest {
     }
 
     private static void awaitText(TestPeer peer, String path, String text) {
-        Await.until(path + " has " + text, LIMIT, () -> {
-String body = peer.get(path).body();
-return body.contains(text) ? "" : "got " + body;
-}, peer::log);
+        Await.until(
+                path + " has " + text,
+                LIMIT,
+                () -> {
+                    String body = peer.get(path).body();
+                    return body.contains(text) ? "" : "got " + body;
+                },
+                peer::log);
     }
 
     @Test
@@ -61,7 +65,9 @@ return body.contains(text) ? "" : "got " + body;
     void everyPeerShowsSizesAndFillAndTheLimitsHold() throws Exception {
         try (TestCluster cluster = TestCluster.of(2, folder, json -> {
                     json.withObject("/ipfs_connector/embedded").put("storage_max", "4MB");
-                    json.withObject("/maintenance/sizes").put("max_pin_size", "2MB").put("high_water_percent", 50);
+                    json.withObject("/maintenance/sizes")
+                            .put("max_pin_size", "2MB")
+                            .put("high_water_percent", 50);
                 })
                 .start()) {
             TestPeer holder = cluster.peer(0);
@@ -75,19 +81,22 @@ return body.contains(text) ? "" : "got " + body;
             assertThat(other.ctl("status", "--size", cid).expectSuccess()).contains(" | Size: 1.5 MB:\n");
             assertThat(other.ctl("usage", "by", "owner").expectSuccess()).containsPattern("ada +1 +1.5 MB");
 
-            Program.Result tooLarge = holder.ctl("add", "--allocations", other.id(), "--rmin", "1", "--rmax", "1", file("large", 2_500_000));
+            Program.Result tooLarge = holder.ctl(
+                    "add", "--allocations", other.id(), "--rmin", "1", "--rmax", "1", file("large", 2_500_000));
             assertThat(tooLarge.exitCode()).isNotZero();
             assertThat(tooLarge.out() + tooLarge.err()).contains("pin too large");
 
             add(holder, file("two", 700_000), "--allocations", holder.id());
             awaitText(other, "/usage", "\"available\":0");
             awaitText(holder, "/id", "high-water mark of 50%");
-            assertThat(other.ctl("usage").expectSuccess()).containsPattern(holder.name() + " +\\w+ +2 +2.2 MB +0 +4.0 MB");
+            assertThat(other.ctl("usage").expectSuccess())
+                    .containsPattern(holder.name() + " +\\w+ +2 +2.2 MB +0 +4.0 MB");
 
             holder.kill();
             other.stop();
             other.start();
-            assertThat(other.ctlJson("pin", "ls", "--size", cid).path("size").asLong()).isGreaterThan(1_500_000);
+            assertThat(other.ctlJson("pin", "ls", "--size", cid).path("size").asLong())
+                    .isGreaterThan(1_500_000);
         }
     }
 }
