@@ -140,7 +140,8 @@ public final class JsonOfflineState implements OfflineState {
 
     @Override
     public void clean(Datastore store) {
-        store.write(cleaning(), Durability.SYNC);
+        byte[] records = StoredPins.ascii("records/");
+        store.write(cleaning().deleteRange(Space.META, records, IndexRows.endOf(records)), Durability.SYNC);
     }
 
     private WriteBatch cleaning() {

@@ -43,6 +43,8 @@ import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordText;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
@@ -52,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Backs up the pin set periodically into numbered files, of which number 0 is the newest. A backup is read back before
  * it replaces anything. An unchanged pin set does not rotate the files, so older backups are not pushed out by
- * identical ones.
+ * identical ones. The cluster records of a backup are in a second file beside it.
  */
 final class PinsetBackups implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -63,6 +65,7 @@ final class PinsetBackups implements ProblemSource {
     private final Part<PeerFolder> folder;
     private final Part<PinState> state;
     private final Part<PinText> text;
+    private final RecordBackup records;
     private final LastingProblem problem;
     private final Lane lane;
     private BackupSettings planned = BackupSettings.NONE;
@@ -75,6 +78,7 @@ final class PinsetBackups implements ProblemSource {
         folder = peer.part(PeerFolder.class);
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);
+        records = new RecordBackup(peer.part(ClusterRecords.class), peer.part(RecordText.class));
         problem = new LastingProblem(ProblemCodes.BACKUP_FAILED, Duration.ZERO, executors);
         lane = executors.lane("cluster.backups", 16);
         config.listen(this::settingsChanged);
@@ -136,18 +140,18 @@ final class PinsetBackups implements ProblemSource {
         return folder.get().root().resolve(planned.folder()).resolve("pins." + number + ".jsonl.gz");
     }
 
-    /** Writes one backup, unless the pin set is empty. */
+    /** Writes one backup, unless there are neither pins nor records. */
     void backUp() throws IOException {
         Path newest = file(0);
         Path part = newest.resolveSibling("pins.part");
         DurableFiles.createDirectories(newest.resolveSibling(".").normalize());
         try {
             long count = write(part);
-            if (count == 0) {
+            if (records.writeBeside(part) == 0 && count == 0) {
                 return;
             }
             verify(part, count);
-            if (Files.exists(newest) && Files.mismatch(newest, part) < 0) {
+            if (Files.exists(newest) && Files.mismatch(newest, part) < 0 && RecordBackup.areEqual(newest, part)) {
                 Files.setLastModifiedTime(
                         newest, FileTime.from(executors.clock().instant()));
                 return;
@@ -156,19 +160,23 @@ final class PinsetBackups implements ProblemSource {
             for (int i = planned.keep() - 1; i > 0; i--) {
                 if (Files.exists(file(i - 1))) {
                     Files.move(file(i - 1), file(i), StandardCopyOption.REPLACE_EXISTING);
+                    RecordBackup.move(file(i - 1), file(i));
                 }
             }
+            RecordBackup.move(part, newest);
             DurableFiles.rename(part, newest);
             removeBeyond(planned.keep());
             LOG.info("saved {} pins to {}", count, newest);
         } finally {
             Files.deleteIfExists(part);
+            RecordBackup.delete(part);
         }
     }
 
     /** Removes the backups that are left from a higher {@code keep} setting. */
     private void removeBeyond(int keep) throws IOException {
         for (int i = keep; Files.deleteIfExists(file(i)); i++) {
+            RecordBackup.delete(file(i));
             LOG.debug("removed backup {}", i);
         }
     }

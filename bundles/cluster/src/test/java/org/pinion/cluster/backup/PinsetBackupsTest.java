@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.cluster.common.Fakes;
+import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -39,6 +41,9 @@ import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordText;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinText;
 
@@ -89,6 +94,39 @@ class PinsetBackupsTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void recordsAreSavedPrivatelyAndRotateWithTheirPins() throws IOException {
+        MemoryClusterRecords records = new MemoryClusterRecords();
+        fakes.services.put(ClusterRecords.class, records);
+        fakes.services.put(RecordText.class, new RecordText() {
+            @Override
+            public String line(ClusterRecord record) {
+                return record.key() + "\n";
+            }
+
+            @Override
+            public Cursor<ClusterRecord> read(InputStream text) throws IOException {
+                return Cursor.of(new String(new GZIPInputStream(text).readAllBytes(), StandardCharsets.UTF_8)
+                        .lines()
+                        .map(key -> new ClusterRecord("t", key, new byte[0]))
+                        .toList());
+            }
+        });
+        settings(HOUR, 2);
+        PinsetBackups backups = new PinsetBackups(fakes.peer);
+        fakes.executors.advance(HOUR);
+        records.put("t", "one", new byte[0]);
+        fakes.executors.advance(HOUR.multipliedBy(3));
+        assertThat(files()).containsExactly("pins.0.jsonl.gz 1", "pins.0.jsonl.gz.records 1", "pins.1.jsonl.gz 1");
+        assertThat(Files.getPosixFilePermissions(folder.resolve("backups/pins.0.jsonl.gz.records")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+        records.delete("t", "one");
+        fakes.executors.advance(HOUR);
+        assertThat(files()).containsExactly("pins.0.jsonl.gz 1", "pins.1.jsonl.gz 1", "pins.1.jsonl.gz.records 1");
+        backups.close();
     }
 
     @Test

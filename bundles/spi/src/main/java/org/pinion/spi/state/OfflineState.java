@@ -41,7 +41,8 @@ public interface OfflineState {
     /**
      * Removes the pin set and everything that consensus components keep: what each {@link OfflineConsensus} forgets, and
      * the rows of {@code META} whose keys start with {@code consensus/}. The pin tracker's rows go too, so that the next start
-     * leaves the IPFS node's pins alone. An import does the same first.
+     * leaves the IPFS node's pins alone. An import does the same first. Cleaning also removes the cluster records,
+     * which an import keeps.
      */
     void clean(Datastore store);
 }

@@ -64,7 +64,7 @@ final class OutputFile {
     }
 
     /** A pipe, a device or a name like {@code /dev/stdout}, none of which may be replaced by another file. */
-    private static boolean isStream(Path file) {
+    static boolean isStream(Path file) {
         Path absolute = file.toAbsolutePath();
         return Files.exists(file)
                 && (!Files.isRegularFile(file) || absolute.startsWith("/dev/stdout") || absolute.startsWith("/dev/fd"));

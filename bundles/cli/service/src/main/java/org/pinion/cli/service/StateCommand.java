@@ -28,6 +28,7 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Prompt;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -106,7 +107,7 @@ final class StateCommand {
     @Command(
             name = "export",
             header = "Writes the pinset to a file or to standard output",
-            description = "One pin per line, as JSON, sorted by CID.")
+            description = "One pin per line, as JSON, sorted by CID. Cluster records go into FILE.records.")
     static final class Export implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -120,12 +121,16 @@ final class StateCommand {
                 description = "file to write")
         private @Nullable String file;
 
+        @Option(names = "--records", description = "file for the cluster records, in place of FILE.records")
+        private @Nullable String records;
+
         @Override
         public Integer call() throws IOException {
             parent.withStore(consensus, "exporting state", (state, store) -> {
                 AtomicLong exported = new AtomicLong();
                 OutputFile.write(
                         file, parent.program.surroundings.out(), out -> exported.set(state.exportTo(store, out)));
+                exportRecords(store);
                 long stored = countPins(store);
                 if (exported.get() < stored) {
                     throw new CommandFailed("exporting state: " + (stored - exported.get()) + " of " + stored
@@ -135,6 +140,17 @@ final class StateCommand {
                 parent.say("state successfully exported");
             });
             return 0;
+        }
+
+        /** An existing file is replaced even if there are no records, so that an import never finds outdated ones. */
+        private void exportRecords(Datastore store) {
+            RecordsFile target = RecordsFile.of(records, file);
+            boolean any = !RecordRows.isEmpty(store);
+            if (target != null && (any || records != null || target.exists())) {
+                parent.say("exported " + target.write(store) + " cluster records to " + target);
+            } else if (any) {
+                parent.say("the cluster records were not exported; name a file for them with --records");
+            }
         }
 
         private static long countPins(Datastore store) {
@@ -152,7 +168,10 @@ final class StateCommand {
     @Command(
             name = "import",
             header = "Replaces the pinset with the pins in a file or on standard input",
-            description = "Reads the output of export. Without --partial, an invalid line changes nothing.")
+            description = {
+                "Reads the output of export. Without --partial, an invalid line changes nothing.",
+                "The cluster records are replaced by those in FILE.records if it exists, and kept otherwise."
+            })
     static final class Import implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -184,6 +203,9 @@ final class StateCommand {
         @Option(names = "--partial", description = "skip and report lines that are not valid pins")
         private boolean partial;
 
+        @Option(names = "--records", description = "file with the cluster records, in place of FILE.records")
+        private @Nullable String records;
+
         @Parameters(paramLabel = "[FILE]", arity = "0..*")
         private List<String> files = List.of();
 
@@ -193,9 +215,17 @@ final class StateCommand {
             if (!parent.confirmed(force, "The pinset (state) of this peer will be replaced. Continue?")) {
                 return 0;
             }
+            RecordsFile found = RecordsFile.of(records, files.isEmpty() ? null : files.get(0));
+            RecordsFile source = found != null && (records != null || found.exists()) ? found : null;
+            if (source != null) {
+                source.check();
+            }
             parent.replacePins(consensus, "importing state", (state, store, saveOld) -> {
                 try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
                     state.importFrom(store, in, saveOld);
+                }
+                if (source != null) {
+                    parent.say("imported " + source.replace(store) + " cluster records from " + source);
                 }
                 parent.say("state successfully imported.  Make sure all peers have consistent states");
             });
@@ -245,7 +275,7 @@ final class StateCommand {
     /** Removes the pin set. */
     @Command(
             name = "cleanup",
-            header = "Removes the pinset and all consensus data",
+            header = "Removes the pinset, the cluster records and all consensus data",
             description = "Keeps the configuration, the identity, the peerstore and the pins of the IPFS node.")
     static final class Cleanup implements Callable<Integer> {
         @ParentCommand

@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.Providers;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordText;
+
+/** The file with the cluster records that accompanies the exported pins of a stopped peer. */
+final class RecordsFile {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final Path file;
+    private final RecordText text = Providers.one(RecordText.class, one -> true, "");
+
+    private RecordsFile(Path file) {
+        this.file = file;
+    }
+
+    /** The file that {@code --records} names, or else the one beside a regular file with pins; null if there is neither. */
+    static @Nullable RecordsFile of(@Nullable String named, @Nullable String pins) {
+        if (named != null) {
+            return new RecordsFile(Path.of(named));
+        }
+        return pins == null || pins.isEmpty() || OutputFile.isStream(Path.of(pins))
+                ? null
+                : new RecordsFile(Path.of(pins + RecordText.FILE_SUFFIX));
+    }
+
+    boolean exists() {
+        return Files.exists(file);
+    }
+
+    /** Writes all records into a file that only its owner can read, and returns their number. */
+    long write(Datastore store) {
+        refuseStream();
+        AtomicLong count = new AtomicLong();
+        try {
+            DurableFiles.replacePrivately(file, out -> {
+                for (String table : RecordRows.tables(store)) {
+                    try (Cursor<String> lines =
+                            RecordRows.records(store, table, "").map(text::line)) {
+                        for (String line = lines.next(); line != null; line = lines.next()) {
+                            out.write(line.getBytes(StandardCharsets.UTF_8));
+                            count.incrementAndGet();
+                        }
+                    }
+                }
+            });
+        } catch (IOException e) {
+            throw new CommandFailed("writing the cluster records to " + file + ": " + e, e);
+        }
+        return count.get();
+    }
+
+    private void refuseStream() {
+        if (OutputFile.isStream(file)) {
+            throw new CommandFailed("the cluster records need a regular file, and " + file + " is not one");
+        }
+    }
+
+    /** Fails unless the whole file is valid. */
+    void check() {
+        refuseStream();
+        read(record -> {});
+    }
+
+    /** Replaces the stored records by those in the file, and returns their number. */
+    long replace(Datastore store) {
+        WriteBatch[] pending = {new WriteBatch(Purpose.RECORDS)};
+        RecordRows.clear(pending[0]);
+        long count = read(record -> {
+            RecordRows.stage(pending[0], new RecordChange(record.table(), record.key(), record.value(), 0));
+            if (pending[0].bytes() >= BATCH_BYTES) {
+                store.write(pending[0], Durability.LATER);
+                pending[0] = new WriteBatch(Purpose.RECORDS);
+            }
+        });
+        store.write(pending[0], Durability.SYNC);
+        return count;
+    }
+
+    private long read(Consumer<ClusterRecord> reader) {
+        long count = 0;
+        try (InputStream in = Files.newInputStream(file);
+                Cursor<ClusterRecord> records = text.read(in)) {
+            for (ClusterRecord record = records.next(); record != null; record = records.next()) {
+                reader.accept(record);
+                count++;
+            }
+        } catch (NoSuchFileException e) {
+            throw new CommandFailed("reading the cluster records: open " + file + ": no such file or directory", e);
+        } catch (IOException | ClusterException e) {
+            throw new CommandFailed("reading the cluster records in " + file + ": " + e.getMessage(), e);
+        }
+        return count;
+    }
+
+    @Override
+    public String toString() {
+        return file.toString();
+    }
+}

@@ -1,0 +1,126 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.state;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordText;
+
+/** Cluster records as lines of JSON. */
+@Component(name = "org.pinion.state.records.text", service = RecordText.class)
+public final class JsonRecordText implements RecordText {
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(2 * ClusterRecords.MAX_VALUE_BYTES)
+                    .build())
+            .build();
+
+    /** For the service loader too. */
+    @Activate
+    public JsonRecordText() {}
+
+    /** The fields of a line. */
+    static Map<String, String> fields(ClusterRecord record) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("table", record.table());
+        fields.put("key", record.key());
+        fields.put("value", Base64.getEncoder().encodeToString(record.value()));
+        return fields;
+    }
+
+    @Override
+    public String line(ClusterRecord record) {
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(line)) {
+            json.writeStartObject();
+            for (Map.Entry<String, String> field : fields(record).entrySet()) {
+                json.writeStringField(field.getKey(), field.getValue());
+            }
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory failed", e);
+        }
+        return line + "\n";
+    }
+
+    @Override
+    public Cursor<ClusterRecord> read(InputStream text) throws IOException {
+        JsonParser json = FACTORY.createParser(JsonPinText.unpacked(text));
+        return new Cursor<>() {
+            @Override
+            public @Nullable ClusterRecord next() {
+                try {
+                    return json.nextToken() == null ? null : parse(json);
+                } catch (IOException | IllegalArgumentException e) {
+                    String reason = e instanceof JsonProcessingException syntax
+                            ? syntax.getOriginalMessage()
+                            : String.valueOf(e.getMessage());
+                    throw new ClusterException(
+                            ErrorCode.BAD_REQUEST,
+                            "line " + json.currentLocation().getLineNr() + " is not a record: " + reason,
+                            e);
+                }
+            }
+
+            @Override
+            public void close() {
+                try {
+                    json.close();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
+    }
+
+    private static ClusterRecord parse(JsonParser json) throws IOException {
+        String table = null;
+        String key = null;
+        String value = null;
+        if (json.isExpectedStartObjectToken()) {
+            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+                String text = json.nextTextValue();
+                switch (field) {
+                    case "table" -> table = text;
+                    case "key" -> key = text;
+                    case "value" -> value = text;
+                    default -> {}
+                }
+                json.skipChildren();
+            }
+        }
+        if (table == null || key == null || value == null) {
+            throw new IllegalArgumentException("it must be an object with the strings table, key and value");
+        }
+        return new ClusterRecord(table, key, Base64.getDecoder().decode(value));
+    }
+}

@@ -1,0 +1,216 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.state;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+
+/** Lets administrators read, export and import the cluster records of any consensus. */
+@Component(name = "org.pinion.state.records.endpoints", service = EndpointProvider.class)
+public final class RecordEndpoints implements EndpointProvider {
+    private static final String TAG = "records";
+    private static final int PREVIEW_CHARS = 80;
+    private static final String UNSUPPORTED =
+            "the consensus component is not running or has no cluster records; crdt and raft provide them";
+
+    private static final ApiSchema BASE64 = ApiSchema.STRING.with("format", "byte");
+    private static final ApiSchema STATUS = ApiSchema.OBJECT
+            .field("writable", ApiSchema.BOOLEAN)
+            .field("message", ApiSchema.STRING)
+            .named("RecordsStatus");
+    private static final ApiSchema TABLE = ApiSchema.OBJECT
+            .field("table", ApiSchema.STRING)
+            .field("records", ApiSchema.INTEGER)
+            .field("bytes", ApiSchema.INTEGER)
+            .named("RecordTable");
+    private static final ApiSchema RECORD = ApiSchema.OBJECT
+            .field("table", ApiSchema.STRING)
+            .field("key", ApiSchema.STRING)
+            .field("value", BASE64);
+    private static final ApiSchema LISTED = RECORD.field("bytes", ApiSchema.INTEGER)
+            .field("preview", ApiSchema.STRING)
+            .named("ListedRecord");
+    private static final ApiSchema IMPORTED = ApiSchema.OBJECT
+            .field("added", ApiSchema.INTEGER)
+            .field("changed", ApiSchema.INTEGER)
+            .field("unchanged", ApiSchema.INTEGER)
+            .named("ImportedRecords");
+
+    private final Parts parts;
+    private final Part<ClusterRecords> records;
+
+    /** Looks the records up for each request. */
+    @Activate
+    public RecordEndpoints(BundleContext context) {
+        parts = new Parts(context);
+        records = parts.of(ClusterRecords.class);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        Payload exported = Payload.lines(RECORD.named("ExportedRecord"));
+        return List.of(
+                Endpoint.get("RecordsStatus", "/records", "Shows whether this peer can write cluster records")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .response(Payload.json(STATUS))
+                        .command(EndpointCommand.of("records status").shownAs("{message}"))
+                        .json(call -> status()),
+                Endpoint.get("RecordTables", "/records/tables", "Lists the tables of cluster records")
+                        .tag(TAG)
+                        .response(Payload.lines(TABLE))
+                        .command(EndpointCommand.of("records tables")
+                                .column("TABLE", "table")
+                                .column("RECORDS", "records")
+                                .column("SIZE", "bytes:size"))
+                        .json(call -> Cursor.of(records().tables()).map(this::summary)),
+                Endpoint.get("RecordList", "/records/tables/{table}", "Lists the cluster records of a table")
+                        .tag(TAG)
+                        .parameters(
+                                Parameter.path("table", "The name of the table"),
+                                Parameter.query("prefix", ApiSchema.STRING, "Lists only keys that begin with this"))
+                        .response(Payload.lines(LISTED))
+                        .command(EndpointCommand.of("records ls", "table")
+                                .column("KEY", "key")
+                                .column("SIZE", "bytes:size")
+                                .column("VALUE", "preview"))
+                        .json(this::list),
+                Endpoint.get("RecordsExport", "/records/export", "Exports all cluster records")
+                        .tag(TAG)
+                        .response(exported)
+                        .json(call -> all(records()).map(JsonRecordText::fields)),
+                Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
+                        .tag(TAG)
+                        .parameters(Parameter.query("dry-run", ApiSchema.BOOLEAN, "Only counts what would change"))
+                        .request(exported)
+                        .response(Payload.json(IMPORTED))
+                        .json(this::importRecords));
+    }
+
+    private ClusterRecords records() {
+        ClusterRecords present = records.now();
+        if (present == null) {
+            throw new ClusterException(ErrorCode.NOT_SUPPORTED, UNSUPPORTED);
+        }
+        return present;
+    }
+
+    private Map<String, Object> status() {
+        ClusterRecords present = records.now();
+        Optional<String> reason = present == null ? Optional.of(UNSUPPORTED) : present.unavailable();
+        return new TreeMap<>(
+                Map.of("writable", reason.isEmpty(), "message", reason.orElse("this peer can write cluster records")));
+    }
+
+    private Map<String, Object> summary(String table) {
+        long count = 0;
+        long bytes = 0;
+        try (Cursor<ClusterRecord> rows = records().scan(table, "")) {
+            for (ClusterRecord row = rows.next(); row != null; row = rows.next()) {
+                count++;
+                bytes += row.value().length;
+            }
+        }
+        return new TreeMap<>(Map.of("table", table, "records", count, "bytes", bytes));
+    }
+
+    private Cursor<Map<String, Object>> list(EndpointCall call) {
+        String table = call.text("table");
+        if (!records().tables().contains(table)) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "the table " + table + " has no records; \"records tables\" lists those that do");
+        }
+        return records().scan(table, call.text("prefix")).map(record -> {
+            Map<String, Object> fields = new LinkedHashMap<>(JsonRecordText.fields(record));
+            fields.put("bytes", record.value().length);
+            fields.put("preview", preview(record.value()));
+            return fields;
+        });
+    }
+
+    /** The start of a value on one line, with a dot for each byte that is not printable ASCII. */
+    private static String preview(byte[] value) {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < Math.min(value.length, PREVIEW_CHARS); i++) {
+            text.append(value[i] >= ' ' && value[i] <= '~' ? (char) value[i] : '.');
+        }
+        return value.length > PREVIEW_CHARS ? text + "..." : text.toString();
+    }
+
+    private RecordImport.Counts importRecords(EndpointCall call) throws IOException {
+        // A misspelt "dry-run" must not change anything.
+        for (String name : call.exchange().request().query().keySet()) {
+            if (!name.equals("dry-run")) {
+                throw new IllegalArgumentException("unknown parameter " + name + "; there is only dry-run");
+            }
+        }
+        return RecordImport.run(records(), call.exchange().body(), call.flag("dry-run"));
+    }
+
+    /** The records of all tables, one table after another. */
+    private static Cursor<ClusterRecord> all(ClusterRecords records) {
+        Iterator<String> tables = records.tables().iterator();
+        return new Cursor<>() {
+            private Cursor<ClusterRecord> table = Cursor.empty();
+
+            @Override
+            public @Nullable ClusterRecord next() {
+                ClusterRecord next = table.next();
+                while (next == null && tables.hasNext()) {
+                    table.close();
+                    table = records.scan(tables.next(), "");
+                    next = table.next();
+                }
+                return next;
+            }
+
+            @Override
+            public void close() {
+                table.close();
+            }
+        };
+    }
+
+    /** Ends the lookups. */
+    @Deactivate
+    public void close() {
+        parts.close();
+    }
+}
