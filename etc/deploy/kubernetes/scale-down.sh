@@ -23,13 +23,19 @@ kube() { kubectl ${options[@]+"${options[@]}"} "$@"; }
 first() { kube exec ipfs-cluster-0 -- "$@"; }
 
 replicas=$(kube get statefulset ipfs-cluster --output jsonpath='{.spec.replicas}')
+id_of() { kube exec "ipfs-cluster-$1" -- ipfs-cluster-ctl id | sed -n '1s/ .*//p'; }
+# All peers that go are marked first, so that no pin moves to one of them. Earlier releases lack the command, and the
+# removal below drains without it.
 for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
-    peer=$(kube exec "ipfs-cluster-$last" -- ipfs-cluster-ctl id | sed -n '1s/ .*//p')
+    first ipfs-cluster-ctl peers drain "$(id_of "$last")" || true
+done
+for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
+    peer=$(id_of "$last")
     # The command returns when other peers have pinned everything. Under crdt, which has no membership to end, it then
     # fails with these words; any other failure means that the peer is still needed.
     if ! said=$(first ipfs-cluster-ctl peers rm "$peer") && [[ $said != *"cannot remove peers"* ]]; then
         echo "$said" >&2
-        echo "ipfs-cluster-$last stays" >&2
+        echo "ipfs-cluster-$last stays and keeps draining; ipfs-cluster-ctl peers resume $peer ends that" >&2
         exit 1
     fi
     # Peers of IPFS Cluster and earlier releases do not drain, and give the same answer.

@@ -98,7 +98,7 @@ public final class ClusterService {
         placement = new PlacementModule(peer, writer);
         placement.allocator().filterWith(() -> filters);
         pinning = new PinningModule(peer, writer, placement);
-        membership = new MembershipModule(peer, heartbeat, placement, pinning::recoverSoon, this::shutDown);
+        membership = new MembershipModule(peer, heartbeat, pinning::recoverSoon, this::shutDown);
         backup = new BackupModule(peer, writer, placement);
         health = new HealthModule(context, peer, heartbeat, this::peerReady);
 

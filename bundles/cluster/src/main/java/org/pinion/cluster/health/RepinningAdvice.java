@@ -28,6 +28,6 @@ final class RepinningAdvice {
         return config.settings().disableRepinning()
                 ? "Repinning is off (cluster.disable_repinning), so the pins of an offline peer stay allocated to it"
                 : "Repinning is on, so pins that an offline peer leaves below their minimum are allocated to other peers"
-                        + " that have free space";
+                        + " after maintenance.repair.grace_period; see ipfs-cluster-ctl repair status";
     }
 }

@@ -28,6 +28,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.ReplicaController;
 
 /**
  * The members whose pings have stopped. A peer stays listed until it returns, is removed, or a day has passed. Any
@@ -47,6 +48,7 @@ final class UnreachablePeers implements AlertListener {
     private final Part<Monitor> monitor;
     private final Part<Consensus> consensus;
     private final Part<Quorum> quorum;
+    private final Part<ReplicaController> controller;
     /** When each peer became unreachable; guarded by itself. */
     private final Map<PeerId, Instant> since = new LinkedHashMap<>();
 
@@ -57,6 +59,7 @@ final class UnreachablePeers implements AlertListener {
         monitor = peer.part(Monitor.class);
         consensus = peer.part(Consensus.class);
         quorum = peer.part(Quorum.class);
+        controller = peer.part(ReplicaController.class);
     }
 
     @Override
@@ -88,9 +91,16 @@ final class UnreachablePeers implements AlertListener {
                             || quorum.now() != null
                                     && consensus != null
                                     && !consensus.peers().contains(away.getKey())
+                            || hasLeft(away.getKey())
                             || now.isAfter(away.getValue().plus(RETENTION)));
             return new LinkedHashMap<>(since);
         }
+    }
+
+    /** A peer that is draining or retired is expected to stop, unless a quorum still counts on it. */
+    private boolean hasLeft(PeerId peer) {
+        ReplicaController present = controller.now();
+        return quorum.now() == null && present != null && present.isLeaving(peer);
     }
 
     private static boolean isAlive(Monitor monitor, PeerId peer, Instant now) {

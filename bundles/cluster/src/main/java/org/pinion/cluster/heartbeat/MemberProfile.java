@@ -23,12 +23,18 @@ import org.pinion.spi.config.ClusterSettings;
  * @param cluster {@value #RAFT}, or {@value #CRDT} and the cluster's name; empty if not announced
  * @param role whether the peer writes to the pin set
  * @param repins whether the peer reallocates the pins of failed peers
+ * @param controls whether the peer runs a replica controller and is no follower; announced under any consensus
  */
-public record MemberProfile(String cluster, Role role, boolean repins) {
+public record MemberProfile(String cluster, Role role, boolean repins, boolean controls) {
     public static final MemberProfile UNKNOWN = new MemberProfile("", Role.UNKNOWN, false);
 
     static final String RAFT = "raft";
     static final String CRDT = "crdt:";
+
+    /** The profile of a peer without a replica controller. */
+    public MemberProfile(String cluster, Role role, boolean repins) {
+        this(cluster, role, repins, false);
+    }
 
     /** Whether a peer changes the pin set. */
     public enum Role {
@@ -55,12 +61,12 @@ public record MemberProfile(String cluster, Role role, boolean repins) {
     }
 
     /** The profile of a peer with these settings; {@code cluster} is as in the record. */
-    static MemberProfile of(String cluster, ClusterSettings settings) {
+    static MemberProfile of(String cluster, ClusterSettings settings, boolean hasController) {
         if (cluster.isEmpty()) {
-            return UNKNOWN;
+            return new MemberProfile("", Role.UNKNOWN, false, hasController && !settings.followerMode());
         }
         return settings.followerMode()
                 ? new MemberProfile(cluster, Role.FOLLOWER, false)
-                : new MemberProfile(cluster, Role.WRITER, !settings.disableRepinning());
+                : new MemberProfile(cluster, Role.WRITER, !settings.disableRepinning(), hasController);
     }
 }

@@ -31,6 +31,7 @@ import org.pinion.spi.informer.Informer.Reading;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.ReplicaController;
 
 /** Publishes this peer's ping every {@code monitor_ping_interval} once the peer is ready. Fields belong to the lane. */
 final class PingPublisher {
@@ -44,6 +45,7 @@ final class PingPublisher {
     private final Part<Monitor> monitor;
     private final Part<IpfsConnector> ipfs;
     private final Part<Datastore> datastore;
+    private final Part<ReplicaController> controller;
     private final Lane lane;
     private final IntervalTimer timer;
     private final MetricPublisher metrics;
@@ -51,6 +53,7 @@ final class PingPublisher {
     private final IpfsIdCache node;
     private final ClusterBoundary boundary;
     private boolean started;
+    private boolean announcedController;
 
     /** The monitor, IPFS connector and datastore that were last seen, to detect their replacement. */
     private List<@Nullable Object> sources = List.of();
@@ -62,6 +65,7 @@ final class PingPublisher {
         monitor = peer.part(Monitor.class);
         ipfs = peer.part(IpfsConnector.class);
         datastore = peer.part(Datastore.class);
+        controller = peer.part(ReplicaController.class);
         this.metrics = metrics;
         this.informers = informers;
         this.node = node;
@@ -86,6 +90,8 @@ final class PingPublisher {
                 republishAfterSwap();
                 if (timer.isOutdated()) {
                     ping();
+                } else if (announcedController != (controller.now() != null)) {
+                    publishPing();
                 }
             }
         });
@@ -123,6 +129,7 @@ final class PingPublisher {
     }
 
     private void publishPing() {
+        announcedController = controller.now() != null;
         String value = PingValue.of(peername(), node.current(), problems.forPings())
                 .withReachability(problems.reachability())
                 .withProfile(profile())
@@ -150,7 +157,9 @@ final class PingPublisher {
 
     private MemberProfile profile() {
         ClusterConfig config = this.config.now();
-        return config == null ? MemberProfile.UNKNOWN : MemberProfile.of(boundary.ownCluster(), config.settings());
+        return config == null
+                ? MemberProfile.UNKNOWN
+                : MemberProfile.of(boundary.ownCluster(), config.settings(), announcedController);
     }
 
     private String peername() {

@@ -63,6 +63,7 @@ public record PingValue(
     private static final String CLUSTER_KEY = '"' + CLUSTER + "\":";
     private static final String ROLE = "role";
     private static final String REPINNING = "repinning";
+    private static final String CONTROLLER = "controller";
     private static final String ON = "on";
 
     /** The value of a peer that has announced nothing. */
@@ -151,6 +152,9 @@ public record PingValue(
                     profile.role().text());
             text(comma(out).append('"').append(REPINNING).append("\":"), profile.repins() ? ON : "off");
         }
+        if (profile.controls()) {
+            text(comma(out).append('"').append(CONTROLLER).append("\":"), ON);
+        }
         return out.append('}').toString();
     }
 
@@ -238,6 +242,7 @@ public record PingValue(
             String cluster = "";
             MemberProfile.Role role = MemberProfile.Role.UNKNOWN;
             boolean repins = false;
+            boolean controls = false;
             expect('{');
             while (!accept('}')) {
                 String key = text();
@@ -253,6 +258,7 @@ public record PingValue(
                     case CLUSTER -> cluster = cut(values.get(0));
                     case ROLE -> role = MemberProfile.Role.of(values.get(0));
                     case REPINNING -> repins = values.get(0).equals(ON);
+                    case CONTROLLER -> controls = values.get(0).equals(ON);
                     default -> {
                         // A later release may add keys.
                     }
@@ -260,7 +266,13 @@ public record PingValue(
                 accept(',');
             }
             return new PingValue(
-                    name, id, addresses, problems, since, reachability, new MemberProfile(cluster, role, repins));
+                    name,
+                    id,
+                    addresses,
+                    problems,
+                    since,
+                    reachability,
+                    new MemberProfile(cluster, role, repins, controls));
         }
 
         private List<String> values() {

@@ -18,7 +18,6 @@ import org.osgi.framework.hooks.bundle.EventHook;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
-import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
@@ -45,19 +44,14 @@ public final class MembershipModule {
      * @param recoverPins retries failed pins; called after this peer has joined a cluster
      * @param shutdown ends the process; called when this peer has been removed
      */
-    public MembershipModule(
-            LocalPeer peer,
-            HeartbeatModule heartbeat,
-            PlacementModule placement,
-            Runnable recoverPins,
-            Runnable shutdown) {
+    public MembershipModule(LocalPeer peer, HeartbeatModule heartbeat, Runnable recoverPins, Runnable shutdown) {
         this.peer = peer;
         this.heartbeat = heartbeat;
         this.recoverPins = recoverPins;
         lane = peer.executors().lane("cluster.members", MAX_QUEUED);
         selfRemoval = new SelfRemovalWatch(peer, lane, shutdown);
         removedPeers = new RemovedPeers(peer, lane);
-        remover = new PeerRemover(peer, placement, removedPeers::forget);
+        remover = new PeerRemover(peer, removedPeers::forget);
         peers = new PeersService(peer, heartbeat.node(), remover, this::joined);
         swarm = new SwarmConnector(peer, peers);
         discovery = new MemberDiscovery(peer, peers, heartbeat);

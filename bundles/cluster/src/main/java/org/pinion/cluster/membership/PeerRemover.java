@@ -14,20 +14,13 @@
 package org.pinion.cluster.membership;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.RpcFailures;
 import org.pinion.cluster.pinning.PinRules;
-import org.pinion.cluster.placement.Drain;
-import org.pinion.cluster.placement.DrainPass;
-import org.pinion.cluster.placement.PlacementModule;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -38,16 +31,13 @@ import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.QuorumState;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.RetainedCopies;
+import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
@@ -60,7 +50,6 @@ final class PeerRemover implements PeerRemoval {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
     private static final Duration CATCH_UP_POLL = Duration.ofMillis(100);
-    private static final Duration STREAM_IDLE = Duration.ofMinutes(2);
     private static final int MAX_QUEUED = 64;
 
     private final PeerId self;
@@ -70,17 +59,15 @@ final class PeerRemover implements PeerRemoval {
     private final Part<Consensus> consensus;
     private final Part<Membership> membership;
     private final Part<Quorum> quorum;
-    private final Part<TrustPolicy> trust;
     private final Part<PinState> state;
-    private final Part<PinTracker> tracker;
     private final Part<RpcClient> rpc;
-    private final PlacementModule placement;
+    private final Part<PeerEvacuation> evacuation;
     private final Consumer<PeerId> forget;
     private final Lane timers;
     private volatile boolean closed;
 
     /** {@code forget} removes a peer from the peerstore. */
-    PeerRemover(LocalPeer peer, PlacementModule placement, Consumer<PeerId> forget) {
+    PeerRemover(LocalPeer peer, Consumer<PeerId> forget) {
         self = peer.id();
         executors = peer.executors();
         workers = peer.workers();
@@ -88,11 +75,9 @@ final class PeerRemover implements PeerRemoval {
         consensus = peer.part(Consensus.class);
         membership = peer.part(Membership.class);
         quorum = peer.part(Quorum.class);
-        trust = peer.part(TrustPolicy.class);
         state = peer.part(PinState.class);
-        tracker = peer.part(PinTracker.class);
         rpc = peer.part(RpcClient.class);
-        this.placement = placement;
+        evacuation = peer.part(PeerEvacuation.class);
         this.forget = forget;
         timers = executors.lane("cluster.removals", MAX_QUEUED);
     }
@@ -142,30 +127,16 @@ final class PeerRemover implements PeerRemoval {
         }
     }
 
-    /** Peers of IPFS Cluster retain nothing, and a peer that does not trust this one cannot be asked. */
-    private Cursor<Cid> retainedBy(PeerId peer) {
-        if (peer.equals(self)) {
-            return RetainedCopies.of(tracker.get());
+    private PeerEvacuation evacuation(PeerId peer) {
+        try {
+            return evacuation.get();
+        } catch (ClusterException e) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    peer + " was not removed: this peer does not run the bundle maintenance/repair, which moves pins."
+                            + " Start it, or run the removal at another peer",
+                    e);
         }
-        Cursor<Cid> stream = rpc.get().stream(peer, RpcMethods.TRACKER_RETAINED, Cursor.empty(), STREAM_IDLE);
-        return new Cursor<>() {
-            @Override
-            public @Nullable Cid next() {
-                try {
-                    return stream.next();
-                } catch (RpcException e) {
-                    if (RpcFailures.isUnknownMethod(e) || RpcFailures.isUnauthorized(e)) {
-                        return null;
-                    }
-                    throw e;
-                }
-            }
-
-            @Override
-            public void close() {
-                stream.close();
-            }
-        };
     }
 
     /** Waits until this peer's pin set has every acknowledged write, or a drain would overlook the latest pins. */
@@ -204,8 +175,8 @@ final class PeerRemover implements PeerRemoval {
 
         private @Nullable Runnable step = this::begin;
         private Progress progress = new Progress(0, 0, 0, false);
-        private @Nullable Drain drain;
-        private @Nullable DrainPass lastPass;
+        private PeerEvacuation.@Nullable Job drain;
+        private PeerEvacuation.@Nullable Job lastPass;
         private @Nullable ClusterException refusal;
         private boolean reachable;
 
@@ -240,75 +211,64 @@ final class PeerRemover implements PeerRemoval {
         }
 
         private void begin() {
-            TrustPolicy policy = trust.get();
-            List<PeerId> others = consensus.get().peers().stream()
-                    .filter(member -> !member.equals(peer))
-                    .sorted(Comparator.comparing((PeerId member) -> !member.equals(self))
-                            .thenComparing(member -> !policy.isTrusted(member)))
-                    .toList();
+            boolean alone = consensus.get().peers().stream().allMatch(peer::equals);
             if (!hasMembers) {
                 // The consensus will refuse the removal, which must not look like the end of a drain that never ran.
                 PinRules.checkWritable(config.get().settings());
-                if (others.isEmpty() && state.get().size() > 0) {
+                if (alone && state.get().size() > 0) {
                     throw new ClusterException(
                             ErrorCode.NOT_ENOUGH_PEERS,
                             "the consensus cannot remove peers, and the pins of " + peer
                                     + " were not moved: no other peer is online");
                 }
             }
-            if (others.isEmpty()) {
+            if (alone) {
                 endMembership();
                 step = null;
                 return;
             }
-            DrainPass.Context context = new DrainPass.Context(
-                    peer, others, state.get(), placement.allocator(), placement.mover(), executors.clock());
+            PeerEvacuation mover = evacuation(peer);
             reachable = isReachable(peer);
             if (reachable && !force) {
                 catchUp();
-                Drain started =
-                        new Drain(context, () -> retainedBy(peer), PeerRemover.this::catchUp, executors::nanoTime);
+                PeerEvacuation.Job started = mover.drain(peer, PeerRemover.this::catchUp);
                 drain = started;
-                step = () -> drain(started, context);
+                step = () -> drain(started, mover);
             } else {
-                step = () -> remove(context);
+                step = () -> remove(mover);
             }
         }
 
-        private void drain(Drain running, DrainPass.Context context) {
+        private void drain(PeerEvacuation.Job running, PeerEvacuation mover) {
             Duration wait = running.advance();
             progress = running.progress();
-            if (running.isDrained()) {
-                step = () -> remove(context);
+            if (running.isDone()) {
+                step = () -> remove(mover);
             } else if (!wait.isZero()) {
                 pause(wait.compareTo(REPORT_INTERVAL) < 0 ? wait : REPORT_INTERVAL);
             }
         }
 
         /** The last pass follows the removal, to catch pins allocated until then; a peer that removes itself cannot wait. */
-        private void remove(DrainPass.Context context) {
+        private void remove(PeerEvacuation mover) {
             if (!peer.equals(self)) {
                 endMembership();
             }
             boolean gone = force || (peer.equals(self) ? hasMembers : refusal == null);
-            DrainPass pass = new DrainPass(
-                    context,
-                    gone ? DrainPass.Mode.DROP : DrainPass.Mode.REALLOCATE,
-                    drain == null ? Instant.MIN : Instant.MAX,
-                    Cursor.empty());
+            PeerEvacuation.Job pass = mover.reallocate(peer, gone, drain != null);
             lastPass = pass;
             Progress before = progress;
             step = () -> reallocate(pass, before);
         }
 
-        private void reallocate(DrainPass pass, Progress before) {
-            boolean more = pass.advance();
+        private void reallocate(PeerEvacuation.Job pass, Progress before) {
+            pass.advance();
             progress = new Progress(
-                    before.moved() + pass.allocated(),
+                    before.moved() + pass.progress().moved(),
                     0,
-                    before.underReplicated() + pass.count(DrainPass.Outcome.UNDER_REPLICATED),
+                    before.underReplicated() + pass.progress().underReplicated(),
                     false);
-            if (more) {
+            if (!pass.isDone()) {
                 return;
             }
             if (peer.equals(self)) {
@@ -344,7 +304,7 @@ final class PeerRemover implements PeerRemoval {
             if (drain != null) {
                 drain.close();
             }
-            DrainPass pass = lastPass;
+            PeerEvacuation.Job pass = lastPass;
             lastPass = null;
             if (pass != null && interrupted && !peer.equals(self)) {
                 finishInBackground(pass);
@@ -357,10 +317,10 @@ final class PeerRemover implements PeerRemoval {
          * Finishes the last pass after the client has left: the peer is gone already, so nobody would run the removal
          * again.
          */
-        private void finishInBackground(DrainPass pass) {
+        private void finishInBackground(PeerEvacuation.Job pass) {
             workers.call("too many concurrent calls", () -> {
-                        while (!closed && pass.advance()) {
-                            // each call processes one batch
+                        while (!closed && !pass.isDone()) {
+                            pass.advance();
                         }
                         return null;
                     })

@@ -18,8 +18,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.placement.CopyState;
 
 /**
  * The next step in changing the allocations of a pin. Peers of IPFS Cluster unpin as soon as they lose an allocation, so a
@@ -29,13 +31,13 @@ import org.pinion.ipld.multiformats.PeerId;
  * @param sources former holders that stay allocated for now
  * @param states what the targets and the former holders reported
  */
-record MovePlan(List<PeerId> targets, List<PeerId> sources, Map<PeerId, ReplicaState> states) {
+record MovePlan(List<PeerId> targets, List<PeerId> sources, Map<PeerId, CopyState> states) {
     /** Holders that may have a complete copy, or all of its blocks before they have pinned it. */
-    static final Set<ReplicaState> UNLESS_FAILED =
-            Set.of(ReplicaState.COMPLETE, ReplicaState.FETCHING, ReplicaState.UNKNOWN);
+    static final Set<CopyState> UNLESS_FAILED =
+            Stream.of(CopyState.values()).filter(CopyState::mayHaveContent).collect(Collectors.toUnmodifiableSet());
 
     /** Holders that may have a complete copy. */
-    static final Set<ReplicaState> IF_POSSIBLY_COMPLETE = Set.of(ReplicaState.COMPLETE, ReplicaState.UNKNOWN);
+    static final Set<CopyState> IF_POSSIBLY_COMPLETE = Set.of(CopyState.COMPLETE, CopyState.UNKNOWN);
 
     /**
      * Plans a step.
@@ -47,10 +49,10 @@ record MovePlan(List<PeerId> targets, List<PeerId> sources, Map<PeerId, ReplicaS
             List<PeerId> holders,
             List<PeerId> targets,
             int required,
-            Map<PeerId, ReplicaState> states,
-            Set<ReplicaState> worthKeeping) {
+            Map<PeerId, CopyState> states,
+            Set<CopyState> worthKeeping) {
         MovePlan done = new MovePlan(targets, List.of(), states);
-        if (done.targetsIn(ReplicaState.COMPLETE) >= required) {
+        if (done.targetsIn(CopyState.COMPLETE) >= required) {
             return done;
         }
         List<PeerId> sources = holders.stream()
@@ -66,15 +68,14 @@ record MovePlan(List<PeerId> targets, List<PeerId> sources, Map<PeerId, ReplicaS
      * @param holders the eligible ones only
      */
     static List<PeerId> preferComplete(
-            List<PeerId> targets, List<PeerId> requested, List<PeerId> holders, Map<PeerId, ReplicaState> states) {
+            List<PeerId> targets, List<PeerId> requested, List<PeerId> holders, Map<PeerId, CopyState> states) {
         Iterator<PeerId> spare = holders.stream()
-                .filter(peer -> !targets.contains(peer) && states.get(peer) == ReplicaState.COMPLETE)
+                .filter(peer -> !targets.contains(peer) && states.get(peer) == CopyState.COMPLETE)
                 .iterator();
         List<PeerId> chosen = new ArrayList<>(targets);
-        chosen.replaceAll(
-                peer -> states.get(peer) != ReplicaState.COMPLETE && !requested.contains(peer) && spare.hasNext()
-                        ? spare.next()
-                        : peer);
+        chosen.replaceAll(peer -> states.get(peer) != CopyState.COMPLETE && !requested.contains(peer) && spare.hasNext()
+                ? spare.next()
+                : peer);
         return List.copyOf(chosen);
     }
 
@@ -83,12 +84,12 @@ record MovePlan(List<PeerId> targets, List<PeerId> sources, Map<PeerId, ReplicaS
         return Stream.concat(targets.stream(), sources.stream()).toList();
     }
 
-    ReplicaState state(PeerId peer) {
-        return states.getOrDefault(peer, ReplicaState.UNKNOWN);
+    CopyState state(PeerId peer) {
+        return states.getOrDefault(peer, CopyState.UNKNOWN);
     }
 
     /** How many targets are in a state. */
-    long targetsIn(ReplicaState state) {
+    long targetsIn(CopyState state) {
         return targets.stream().distinct().filter(peer -> state(peer) == state).count();
     }
 }

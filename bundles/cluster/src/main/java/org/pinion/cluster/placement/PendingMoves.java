@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The moves that this peer has begun and not finished, retried with exponential backoff. They are in the datastore, so they
+ * The moves that a new version of a pin has begun at this peer and that are not finished, retried with exponential backoff. They are in the datastore, so they
  * survive a restart and take no memory. Losing one leaves a pin with surplus allocations, never with too few. Any thread.
  *
  * <pre>

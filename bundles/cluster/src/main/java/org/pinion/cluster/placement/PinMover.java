@@ -33,6 +33,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.state.PinState;
 
 /**
@@ -124,9 +125,9 @@ public final class PinMover {
     }
 
     /** A mere reduction keeps no holder that is still fetching, or a pin that nobody has could never be reduced. */
-    private static Set<ReplicaState> worthKeeping(Pin stored, List<PeerId> targets) {
+    private static Set<CopyState> worthKeeping(Pin stored, List<PeerId> targets) {
         if (stored.isEverywhere()) {
-            return Set.of(ReplicaState.COMPLETE);
+            return Set.of(CopyState.COMPLETE);
         }
         return stored.allocations().containsAll(targets) ? MovePlan.IF_POSSIBLY_COMPLETE : MovePlan.UNLESS_FAILED;
     }
@@ -134,39 +135,36 @@ public final class PinMover {
     /**
      * Takes a stored pin one step towards other allocations, and changes nothing else about it.
      *
-     * @param worthKeeping the states in which a holder stays allocated until the targets have their copies
+     * @param required the complete copies that the targets need before the other holders go
      * @return the step; empty if the pin was changed or removed meanwhile, and has been left as it is
      */
-    CompletionStage<Optional<MovePlan>> move(Pin stored, List<PeerId> targets, Set<ReplicaState> worthKeeping) {
-        return surveyed(stored, stored.allocations(), targets, states -> {
-            MovePlan plan =
-                    MovePlan.of(stored.allocations(), targets, ReplicaSurvey.required(stored), states, worthKeeping);
-            if (Set.copyOf(plan.allocations()).equals(Set.copyOf(stored.allocations()))) {
-                return CompletableFuture.completedFuture(Optional.of(plan));
-            }
-            CompletableFuture<Boolean> write = writes.replace(
-                            stored, stored.withAllocations(plan.allocations()), writer::logPin)
-                    .toCompletableFuture();
-            return then(write.exceptionally(failure -> false), stands -> {
-                // A write that timed out may still be applied, and one that conflicted has restored another peer's
-                // step.
-                if (!stands || !plan.sources().isEmpty()) {
-                    pending.add(stored.cid(), plan.sources());
-                }
-                return write.thenApply(written -> written ? Optional.of(plan) : Optional.empty());
-            });
-        });
+    CompletionStage<Optional<MovePlan>> move(
+            Pin stored, List<PeerId> targets, int required, Map<PeerId, CopyState> states) {
+        MovePlan plan = MovePlan.of(
+                stored.allocations(),
+                targets,
+                Math.max(required, ReplicaSurvey.required(stored)),
+                states,
+                MovePlan.UNLESS_FAILED);
+        return replace(stored, plan.allocations()).thenApply(stands -> stands ? Optional.of(plan) : Optional.empty());
+    }
+
+    /** Writes other allocations unless the pin has changed; completes with whether they stand. */
+    CompletionStage<Boolean> replace(Pin stored, List<PeerId> allocations) {
+        return Set.copyOf(allocations).equals(Set.copyOf(stored.allocations()))
+                ? CompletableFuture.completedFuture(true)
+                : writes.replace(stored, stored.withAllocations(allocations), writer::logPin);
     }
 
     private <T> CompletionStage<T> surveyed(
             Pin pin,
             List<PeerId> holders,
             List<PeerId> targets,
-            Function<Map<PeerId, ReplicaState>, CompletionStage<T>> next) {
+            Function<Map<PeerId, CopyState>, CompletionStage<T>> next) {
         return then(
                 survey.ask(
                         pin, Stream.concat(holders.stream(), targets.stream()).toList()),
-                next);
+                answers -> next.apply(answers.states()));
     }
 
     /** Continues on a worker unless the stage is complete: it may complete on an event loop, and the next step may block. */
@@ -188,7 +186,7 @@ public final class PinMover {
         if (targets.size() == pin.allocations().size()) {
             return CompletableFuture.completedFuture(true);
         }
-        return move(pin, targets, MovePlan.UNLESS_FAILED)
+        return surveyed(pin, pin.allocations(), targets, states -> move(pin, targets, 0, states))
                 .thenApply(step -> step.filter(plan -> plan.sources().isEmpty() && targets.size() <= max(pin))
                         .isPresent());
     }

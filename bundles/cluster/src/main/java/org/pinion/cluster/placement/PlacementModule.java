@@ -17,22 +17,22 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.pintracker.ReplicaCheck;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.placement.LiveMembers;
+import org.pinion.spi.placement.ReplicaMover;
 
-/** Assembles this package: allocation, moves, and the two reasons for a move that need no operator. */
+/** Assembles this package: allocation, the mover, and what the replica controller needs of them. */
 public final class PlacementModule {
     private final PinAllocator allocator;
     private final PinMover mover;
-    private final Repinner repinner;
-    private final Relocator relocator;
+    private final ReplicaMoverService moves;
+    private final PingedMembers members;
 
     public PlacementModule(LocalPeer peer, PinsetWriter writer) {
         allocator = new PinAllocator(peer);
         mover = new PinMover(peer, writer);
-        repinner = new Repinner(peer, allocator, mover);
-        relocator = new Relocator(peer, allocator, mover.writes());
+        moves = new ReplicaMoverService(peer, mover);
+        members = new PingedMembers(peer);
     }
 
     public PinAllocator allocator() {
@@ -47,9 +47,8 @@ public final class PlacementModule {
         allocator.register(services);
         services.add(ReplicaCheck.class, mover.survey());
         services.add(PinsetListener.class, mover.writes());
-        services.add(PinsetListener.class, allocator.draining());
-        services.add(AlertListener.class, repinner);
-        services.add(StatusListener.class, relocator);
+        services.add(ReplicaMover.class, moves);
+        services.add(LiveMembers.class, members);
     }
 
     /** Resumes the moves that an earlier run left unfinished. */
@@ -58,8 +57,6 @@ public final class PlacementModule {
     }
 
     public void close() {
-        relocator.close();
-        repinner.close();
         mover.pending().close();
     }
 }

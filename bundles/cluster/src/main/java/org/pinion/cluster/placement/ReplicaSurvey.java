@@ -16,9 +16,10 @@ package org.pinion.cluster.placement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,14 +29,18 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.RpcFailures;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
+import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.placement.CopyState;
+import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 
@@ -70,8 +75,7 @@ final class ReplicaSurvey implements ReplicaCheck {
         if (others.size() < required(pin)) {
             return CompletableFuture.completedFuture(false);
         }
-        return ask(pin, others)
-                .thenApply(states -> Collections.frequency(states.values(), ReplicaState.COMPLETE) >= required(pin));
+        return ask(pin, others).thenApply(survey -> survey.complete(others) >= required(pin));
     }
 
     /** Whether a peer's latest ping is still valid. */
@@ -86,25 +90,57 @@ final class ReplicaSurvey implements ReplicaCheck {
     }
 
     /** The state of each of the peers. The stage never fails, and peers without a valid ping are not waited for. */
-    CompletionStage<Map<PeerId, ReplicaState>> ask(Pin pin, Collection<PeerId> peers) {
-        Map<PeerId, ReplicaState> states = new ConcurrentHashMap<>();
+    CompletionStage<CopySurvey> ask(Pin pin, Collection<PeerId> peers) {
+        Map<PeerId, PinInfo> reports = new ConcurrentHashMap<>();
         CompletableFuture<?>[] calls = peers.stream()
                 .distinct()
-                .map(peer -> ask(pin, peer).thenAccept(state -> states.put(peer, state)))
-                .map(CompletionStage::toCompletableFuture)
+                .filter(this::isAlive)
+                .map(peer -> status(pin.cid(), peer)
+                        .handle((info, failure) -> info == null ? null : reports.put(peer, info))
+                        .toCompletableFuture()
+                        .completeOnTimeout(null, 2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(calls).thenApply(done -> states);
+        return CompletableFuture.allOf(calls).thenApply(done -> summarize(pin, peers, Map.copyOf(reports)));
     }
 
-    /** The state of one peer, under the same rules. */
-    CompletionStage<ReplicaState> ask(Pin pin, PeerId peer) {
-        if (!isAlive(peer)) {
-            return CompletableFuture.completedFuture(ReplicaState.UNKNOWN);
+    private CopySurvey summarize(Pin pin, Collection<PeerId> peers, Map<PeerId, PinInfo> reports) {
+        Map<PeerId, CopyState> states = new HashMap<>();
+        boolean confirmed = false;
+        boolean contradicted = false;
+        for (PeerId peer : peers) {
+            PinInfo info = reports.get(peer);
+            states.put(peer, state(pin, info));
+            if (info != null && !peer.equals(self) && info.status().status() != TrackerStatus.CLUSTER_ERROR) {
+                boolean same = isSameVersion(pin, info);
+                confirmed |= same;
+                contradicted |= !same;
+            }
         }
-        return status(pin.cid(), peer)
-                .handle((info, failure) -> ReplicaState.of(pin, info))
-                .toCompletableFuture()
-                .completeOnTimeout(ReplicaState.UNKNOWN, 2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return new CopySurvey(states, contradicted && !confirmed);
+    }
+
+    /** An older version of the pin may have been direct where this one is recursive. */
+    private static CopyState state(Pin pin, @Nullable PinInfo info) {
+        if (info == null || compareVersions(pin, info) < 0) {
+            return CopyState.UNKNOWN;
+        }
+        PeerPinStatus status = info.status();
+        return CopyState.of(status.status(), status.error(), status.attemptCount());
+    }
+
+    private static boolean isSameVersion(Pin pin, PinInfo info) {
+        return info.status().status() != TrackerStatus.UNPINNED
+                && compareVersions(pin, info) == 0
+                && Set.copyOf(info.allocations()).equals(Set.copyOf(pin.allocations()));
+    }
+
+    /** Negative if the report is about an older version; 0 if a timestamp is missing. RPC carries whole seconds only. */
+    private static int compareVersions(Pin pin, PinInfo info) {
+        Instant reported = info.created();
+        Instant expected = pin.timestamp();
+        return reported == null || expected == null || reported.getEpochSecond() <= 0
+                ? 0
+                : Long.compare(reported.getEpochSecond(), expected.getEpochSecond());
     }
 
     private CompletionStage<@Nullable PinInfo> status(Cid cid, PeerId peer) {

@@ -56,15 +56,6 @@ public final class WorkSharing {
      * @param excluded other peers to which no work is left
      */
     public Predicate<Cid> mine(Set<PeerId> excluded) {
-        return mine(excluded, profile -> true);
-    }
-
-    /** Like {@link #mine}, and no work is left to peers that have {@code disable_repinning} set. */
-    Predicate<Cid> mineToRepin(Set<PeerId> excluded) {
-        return mine(excluded, MemberProfile::repins);
-    }
-
-    private Predicate<Cid> mine(Set<PeerId> excluded, Predicate<MemberProfile> willing) {
         if (config.get().settings().followerMode()) {
             return cid -> false;
         }
@@ -73,7 +64,7 @@ public final class WorkSharing {
         for (Metric ping : boundary.otherLiveMembers()) {
             if (!excluded.contains(ping.peer()) && trust.isTrusted(ping.peer())) {
                 MemberProfile profile = PingValue.parse(ping.value()).profile();
-                if (profile.role() == MemberProfile.Role.WRITER && willing.test(profile)) {
+                if (profile.role() == MemberProfile.Role.WRITER) {
                     others.add(ping.peer());
                 }
             }

@@ -12,11 +12,8 @@
  * limitations under the License.
  */
 /**
- * Owns the decision which peers hold a pin, and every change of it: allocation, moves that never drop the last complete
- * copy, and the drain of a peer.
- *
- * <p>Two classes move pins without an operator: {@code Repinner} when a holder fails, and
- * {@code Relocator} when a pin does not fit on this peer's disk.
+ * Owns the decision which peers hold a pin, and every change of it: allocation, and moves that never drop the last
+ * complete copy. The bundle {@code maintenance/repair} decides which pins move.
  */
 @NullMarked
 package org.pinion.cluster.placement;

@@ -14,35 +14,28 @@
 package org.pinion.cluster.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.cluster.common.Fakes.cid;
 import static org.pinion.cluster.common.Fakes.peer;
 import static org.pinion.cluster.common.Fakes.pin;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.pinning.PinsetService;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
-import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
 
-/** Allocations change, and peers are drained, without dropping a copy that is still needed. */
+/** Allocations change without dropping a copy that is still needed. */
 class PinMoverTest {
     private static final PeerId A = peer(2);
     private static final PeerId B = peer(3);
@@ -51,8 +44,6 @@ class PinMoverTest {
     private final Fakes fakes = new Fakes();
     private final PinsetService pinset = fakes.pinset();
     private final PlacementModule placement = fakes.placement();
-    private final Repinner repinner = new Repinner(fakes.peer, placement.allocator(), placement.mover());
-    private Runnable catchUp = () -> {};
 
     @BeforeEach
     void threeOtherPeersOfWhichCHasTheMostSpace() {
@@ -76,6 +67,11 @@ class PinMoverTest {
         return pin;
     }
 
+    private void beginMoveFromAToC() {
+        Pin old = stored(1, 1, A);
+        Fakes.now(placement.mover().write(old.withAllocations(List.of(C)), old));
+    }
+
     private List<PeerId> allocations() {
         return fakes.state.pins.get(cid(1)).allocations();
     }
@@ -83,7 +79,7 @@ class PinMoverTest {
     @Test
     void theSourceGoesOnlyWhenTheTargetReportsPinned() {
         reports(A, TrackerStatus.PINNED);
-        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        beginMoveFromAToC();
         fakes.executors.advance(Duration.ofMinutes(5));
         assertThat(allocations()).containsExactly(C, A);
 
@@ -94,7 +90,7 @@ class PinMoverTest {
 
     @Test
     void aMoveIsFinishedAfterARestart() {
-        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        beginMoveFromAToC();
         placement.mover().pending().close();
         reports(C, TrackerStatus.PINNED);
 
@@ -106,7 +102,7 @@ class PinMoverTest {
 
     @Test
     void aMoveThatAnotherPeerReorderedStillEndsWithoutSurplus() {
-        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        beginMoveFromAToC();
         stored(1, 1, B, C);
         reports(B, TrackerStatus.PINNED);
         fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
@@ -115,24 +111,12 @@ class PinMoverTest {
 
     @Test
     void aTargetThatDiedAndWasReplacedIsDropped() {
-        Fakes.now(repinner.repin(stored(1, 1, A).cid(), A));
+        beginMoveFromAToC();
         fakes.monitor.log(new Metric("ping", C, "", 1, true, 0, false, 0));
         stored(1, 1, C, B);
         reports(B, TrackerStatus.PINNED);
         fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
         assertThat(allocations()).containsExactly(B);
-    }
-
-    @Test
-    void aMoveWhoseWriteFailedButWasAppliedIsFinished() {
-        fakes.consensus.failure = new ClusterException(ErrorCode.TIMEOUT, "the leader is silent");
-        assertThat(repinner.repin(stored(1, 1, A).cid(), A).toCompletableFuture())
-                .isCompletedExceptionally();
-        fakes.consensus.failure = null;
-        stored(1, 1, C, A);
-        reports(C, TrackerStatus.PINNED);
-        fakes.executors.advance(PendingMoves.FIRST_BACKOFF);
-        assertThat(allocations()).containsExactly(C);
     }
 
     @Test
@@ -180,6 +164,13 @@ class PinMoverTest {
     }
 
     @Test
+    void newPinsGoToFullPeersOnlyWhenTheOthersAreTooFew() {
+        fakes.monitor.give("freespace", A, 0);
+        assertThat(Fakes.now(pinset.pin(pin(1, 1, 3))).allocations()).containsExactly(C, B);
+        assertThat(Fakes.now(pinset.pin(pin(2, 3, 3))).allocations()).hasSize(3).contains(A);
+    }
+
+    @Test
     void aPeerWhosePingHasExpiredGetsNoPins() {
         fakes.monitor.log(new Metric("ping", C, "", 1, true, 0, false, 0));
         assertThat(Fakes.now(pinset.pin(pin(1, 1, 1))).allocations()).containsExactly(B);
@@ -189,7 +180,7 @@ class PinMoverTest {
     void aPinRemovedBeforeTheWriteStaysRemoved() {
         Pin old = stored(1, 1, A);
         fakes.state.pins.clear();
-        assertThat(Fakes.now(placement.mover().move(old, List.of(C), MovePlan.UNLESS_FAILED)))
+        assertThat(Fakes.now(placement.mover().move(old, List.of(C), 1, Map.of())))
                 .isEmpty();
         assertThat(fakes.state.pins).isEmpty();
     }
@@ -220,24 +211,6 @@ class PinMoverTest {
         assertThat(allocations()).containsExactly(C, A);
     }
 
-    @Test
-    void repinningUsesThePinAsItIsNow() {
-        Pin old = stored(1, 1, A);
-        stored(2, 2, A, B);
-        assertThat(Fakes.now(repinner.repin(old.cid(), A))).isTrue();
-        assertThat(allocations()).containsExactly(B, C, A);
-    }
-
-    @Test
-    void aDrainDoesNotWaitForATargetThatKeepsFailing() {
-        stored(1, 1, A);
-        reports(A, TrackerStatus.PINNED);
-        PeerPinStatus fourthAttempt =
-                new PeerPinStatus("", null, List.of(), TrackerStatus.PINNING, Instant.EPOCH, "", 4, false);
-        fakes.rpc.answers.put(C, method -> PinInfo.of(pin(1, 1, 1), C, fourthAttempt));
-        assertDrainIsRefused(List.of());
-    }
-
     private boolean writeOvertakenBy(Pin old, Consumer<ConditionalWrites> earlier) {
         ConditionalWrites writes = placement.mover().writes();
         return Fakes.now(writes.replace(old, old.withAllocations(List.of(C, A)), next -> {
@@ -245,91 +218,5 @@ class PinMoverTest {
             writes.pinned(next);
             return fakes.consensus.logPin(next);
         }));
-    }
-
-    @Test
-    void aDrainWaitsForAsLongAsTheTargetIsFetching() {
-        stored(1, 1, A);
-        reports(A, TrackerStatus.PINNED);
-        try (Drain drain = drainOfA(List.of())) {
-            assertThat(drainsWithin(drain, Duration.ofMinutes(10))).isFalse();
-            assertThat(drain.progress().remaining()).isEqualTo(1);
-            assertThat(Fakes.now(pinset.pin(pin(2, 1, 3))).allocations()).doesNotContain(A);
-
-            reports(C, TrackerStatus.PINNED);
-            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isTrue();
-        }
-        assertThat(allocations()).containsExactly(C);
-    }
-
-    @Test
-    void aDrainFailsWhenTheTargetCannotPin() {
-        stored(1, 1, A);
-        reports(A, TrackerStatus.PINNED);
-        reports(C, TrackerStatus.PIN_ERROR);
-        assertDrainIsRefused(List.of());
-        assertThat(allocations()).contains(A);
-    }
-
-    @Test
-    void aDrainWaitsForTheOnlyCopyOfAPinThatIsAllocatedEverywhere() {
-        stored(-1, -1);
-        reports(A, TrackerStatus.PINNED);
-        reports(B, TrackerStatus.PIN_ERROR);
-        reports(C, TrackerStatus.PIN_ERROR);
-        assertDrainIsRefused(List.of());
-    }
-
-    @Test
-    void aDrainWaitsForACopyThatThePeerOnlyRetains() {
-        stored(1, 1, C);
-        reports(C, TrackerStatus.PIN_ERROR);
-        assertDrainIsRefused(List.of(cid(1)));
-    }
-
-    @Test
-    void aDrainSeesAPinThatIsAllocatedToThePeerDuringItsLastPass() {
-        reports(A, TrackerStatus.PINNED);
-        catchUp = () -> {
-            catchUp = () -> {};
-            placement.allocator().draining().pinned(stored(1, 1, A));
-        };
-        try (Drain drain = drainOfA(List.of())) {
-            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isFalse();
-        }
-        assertThat(allocations()).containsExactly(C, A);
-    }
-
-    @Test
-    void aDrainWaitsForAPinThatThePeerIsStillPinningUntilThatFails() {
-        stored(1, 1, A);
-        try (Drain drain = drainOfA(List.of())) {
-            assertThat(drainsWithin(drain, Duration.ofMinutes(10))).isFalse();
-            reports(A, TrackerStatus.PIN_ERROR);
-            assertThat(drainsWithin(drain, Duration.ofMinutes(1))).isTrue();
-            assertThat(drain.progress().underReplicated()).isEqualTo(1);
-        }
-        assertThat(allocations()).containsExactly(C);
-    }
-
-    private void assertDrainIsRefused(List<Cid> retained) {
-        try (Drain drain = drainOfA(retained)) {
-            assertThatThrownBy(() -> drainsWithin(drain, Drain.STALLED.multipliedBy(2)))
-                    .hasMessageContainingAll("was not removed: 1 pin would", cid(1).toString(), "--force");
-        }
-    }
-
-    private Drain drainOfA(List<Cid> retained) {
-        DrainPass.Context context = new DrainPass.Context(
-                A, List.of(B, C), fakes.state, placement.allocator(), placement.mover(), fakes.executors.clock());
-        return new Drain(context, () -> Cursor.of(retained), catchUp, fakes.executors::nanoTime);
-    }
-
-    private boolean drainsWithin(Drain drain, Duration limit) {
-        long end = fakes.executors.nanoTime() + limit.toNanos();
-        while (!drain.isDrained() && fakes.executors.nanoTime() < end) {
-            fakes.executors.advance(drain.advance());
-        }
-        return drain.isDrained();
     }
 }

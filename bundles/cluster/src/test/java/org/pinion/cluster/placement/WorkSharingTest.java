@@ -71,14 +71,6 @@ class WorkSharingTest {
     }
 
     @Test
-    void noRepinningIsLeftToAPeerThatHasItDisabled() {
-        Pings.give(fakes, peer(2), new MemberProfile("crdt:ours", MemberProfile.Role.WRITER, false));
-        assertThat(CIDS).allMatch(sharing.mineToRepin(Set.of()));
-        Pings.give(fakes, peer(2), Pings.WRITER);
-        assertThat(CIDS).anyMatch(sharing.mineToRepin(Set.of()).negate());
-    }
-
-    @Test
     void aFollowerIsResponsibleForNothing() {
         fakes.settings(Fakes.settings(true, true));
         assertThat(CIDS).noneMatch(sharing.mine(Set.of()));

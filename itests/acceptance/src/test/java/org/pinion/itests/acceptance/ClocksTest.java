@@ -16,7 +16,6 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +61,7 @@ class ClocksTest {
         }
         assumeTrue(library.isPresent());
         try (TestCluster cluster =
-                TestCluster.of(3, folder, json -> ((ObjectNode) json.get("cluster")).put("disable_repinning", false))) {
+                TestCluster.of(3, folder, json -> json.withObject("/maintenance/repair").put("grace_period", "0s"))) {
             TestPeer here = cluster.peer(0);
             TestPeer ahead = cluster.peer(2)
                     .with("LD_PRELOAD", library.get().toString())

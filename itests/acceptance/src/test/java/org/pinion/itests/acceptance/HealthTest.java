@@ -66,6 +66,7 @@ class HealthTest {
     static void start() throws IOException {
         cluster = TestCluster.of(4, folder, json -> {
             syncOften(json);
+            json.withObject("/cluster").put("disable_repinning", true);
             ((ObjectNode) json.at("/ipfs_connector/embedded")).put("pin_timeout", "2s");
         });
         first = cluster.peer(0);

@@ -49,7 +49,7 @@ class MovingContentTest {
     @BeforeAll
     static void start() {
         cluster = new ContentCluster(
-                3, false, folder, json -> json.withObject("/cluster").put("disable_repinning", false));
+                3, false, folder, json -> json.withObject("/maintenance/repair").put("grace_period", "0s"));
         a = cluster.peer(0);
         b = cluster.peer(1);
         small = cluster.peer(2);
@@ -122,6 +122,7 @@ class MovingContentTest {
         cluster.awaitReplicated(content);
 
         // Peers of ours never drop a holder in one write, so the state that this leaves is made by hand.
+        a.ctl("repair", "pause").expectSuccess();
         a.ctl("pin", "rm", content.cid()).expectSuccess();
         cluster.await(
                 "b has unpinned it", () -> ContentCluster.status(b, content).equals("unpinned") ? "" : "not yet");
@@ -143,6 +144,7 @@ class MovingContentTest {
         cluster.awaitHealthy();
         a.ctl("pin", "add", "--rmin", "1", "--rmax", "1", "--allocations", a.id(), content.cid())
                 .expectSuccess();
+        a.ctl("repair", "resume").expectSuccess();
         awaitRetained(false);
         cluster.await("only the new holder has it", () -> {
             cluster.collectGarbage();

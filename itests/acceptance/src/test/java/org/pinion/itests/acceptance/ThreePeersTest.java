@@ -52,7 +52,7 @@ class ThreePeersTest {
         cluster = TestCluster.of(3, folder, json -> {});
         cluster.peer(2).changeConfiguration(json -> {
             ObjectNode section = json.withObject("/cluster");
-            section.put("disable_repinning", false);
+            section.put("disable_repinning", true);
             section.putObject("backup").put("interval", "1s").put("keep", 2);
         });
         cluster.start();

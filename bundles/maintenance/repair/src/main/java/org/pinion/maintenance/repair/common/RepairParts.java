@@ -1,0 +1,154 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.repair.common;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.PeerSpaces;
+import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.placement.LiveMembers;
+import org.pinion.spi.placement.Placement;
+import org.pinion.spi.placement.ReplicaMover;
+import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.state.PinState;
+import org.slf4j.LoggerFactory;
+
+/** This peer and the components that the controller works with. Each of them may be absent for a while. */
+public final class RepairParts {
+    public final PeerId self;
+    public final Executors executors;
+    public final Part<ClusterConfig> config;
+    public final Part<PinState> state;
+    public final Part<Consensus> consensus;
+    public final Part<Quorum> quorum;
+    public final Part<Datastore> store;
+    public final Part<Monitor> monitor;
+    public final Part<LiveMembers> members;
+    public final Part<ReplicaMover> mover;
+    public final Part<Placement> placement;
+    public final Part<ClusterRecords> records;
+    public final Part<PeerQueries> queries;
+    public final Part<PeerNames> names;
+    private final Part<PinSizes> sizes;
+    private final Part<PeerSpaces> spaces;
+    private final Part<EventLog> events;
+
+    public RepairParts(PeerId self, Executors executors, Parts parts) {
+        this.self = self;
+        this.executors = executors;
+        config = parts.of(ClusterConfig.class);
+        state = parts.of(PinState.class);
+        consensus = parts.of(Consensus.class);
+        quorum = parts.of(Quorum.class);
+        store = parts.of(Datastore.class);
+        monitor = parts.of(Monitor.class);
+        members = parts.of(LiveMembers.class);
+        mover = parts.of(ReplicaMover.class);
+        placement = parts.of(Placement.class);
+        records = parts.of(ClusterRecords.class);
+        queries = parts.of(PeerQueries.class);
+        names = parts.of(PeerNames.class);
+        sizes = parts.of(PinSizes.class);
+        spaces = parts.of(PeerSpaces.class);
+        events = parts.of(EventLog.class);
+    }
+
+    /** The stored version of a pin, unless it has expired. */
+    public Optional<Pin> currentPin(Cid cid) {
+        return state.get()
+                .get(cid)
+                .filter(pin -> !pin.isExpired(executors.clock().instant()));
+    }
+
+    /** The bytes of one copy; 0 if they are unknown. */
+    public long size(Cid cid) {
+        PinSizes known = sizes.now();
+        return known == null ? 0 : known.size(cid).orElse(0);
+    }
+
+    /** Reserves space for a copy that is being allocated. */
+    public void reserve(PeerId peer, Cid cid, long bytes) {
+        PeerSpaces known = spaces.now();
+        if (known != null && bytes > 0) {
+            known.reserve(peer, cid, bytes);
+        }
+    }
+
+    /** The name of a peer, or its ID. */
+    public String name(PeerId peer) {
+        PeerNames known = names.now();
+        return known == null ? peer.toString() : known.name(peer);
+    }
+
+    /** The names of the first few peers, for a message. */
+    public String names(Collection<PeerId> peers) {
+        String first = peers.stream().sorted().limit(3).map(this::name).collect(Collectors.joining(", "));
+        return peers.size() > 3 ? first + " and " + (peers.size() - 3) + " more" : first;
+    }
+
+    /** Logs a change of state and publishes it as an event. */
+    public void announce(String type, String message) {
+        LoggerFactory.getLogger("org.pinion.maintenance.repair").info("{}", message);
+        EventLog log = events.now();
+        if (log != null) {
+            log.publish(new Event(type, Map.of("message", message)));
+        }
+    }
+
+    /**
+     * Waits for a stage for at most a minute.
+     *
+     * @throws ClusterException if it fails or times out
+     */
+    public static <T> T await(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().get(1, TimeUnit.MINUTES);
+        } catch (TimeoutException e) {
+            throw new ClusterException(ErrorCode.TIMEOUT, "no response within 60 s", e);
+        } catch (ExecutionException e) {
+            throw ClusterException.of(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted while waiting", e);
+        }
+    }
+
+    /** A number of pins for a message, such as "1 pin". */
+    public static String pins(long count) {
+        return count + (count == 1 ? " pin" : " pins");
+    }
+}

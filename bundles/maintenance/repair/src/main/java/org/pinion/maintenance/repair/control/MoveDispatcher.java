@@ -1,0 +1,209 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.repair.control;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.drain.Drains;
+import org.pinion.maintenance.repair.moves.MoveScheduler;
+import org.pinion.maintenance.repair.moves.PinNeed;
+import org.pinion.maintenance.repair.peers.ClusterSnapshot;
+import org.pinion.spi.Pin;
+import org.pinion.spi.placement.CopyState;
+import org.pinion.spi.placement.Move;
+import org.pinion.spi.placement.MoveSource;
+
+/**
+ * Finds the pins that need a move and starts them, the most urgent first, and then the proposals of the sources. It exists
+ * while this peer has something to control. Owned by the controller's lane.
+ */
+final class MoveDispatcher {
+    private final RepairParts parts;
+    private final MoveScheduler moves;
+    private final Drains drains;
+    private final Supplier<ClusterSnapshot> cluster;
+    private final WorkQueue queue;
+    final ScanSchedule scans;
+
+    /** The peers that have allocations, and the pins that lack a holder, as of the last census. */
+    Set<PeerId> holders = Set.of();
+
+    long lacking;
+    long unplaceable;
+    String example = "";
+    private long unplaceableNow;
+    private @Nullable PinsetCensus census;
+
+    /** Whether the pins that the last census found are still being started. */
+    private boolean roundOpen;
+
+    /** Whether the last census is of another state of the cluster. */
+    private boolean outdated = true;
+
+    MoveDispatcher(RepairParts parts, MoveScheduler moves, Drains drains, Supplier<ClusterSnapshot> cluster) {
+        this.parts = parts;
+        this.moves = moves;
+        this.drains = drains;
+        this.cluster = cluster;
+        queue = new WorkQueue(parts);
+        scans = new ScanSchedule(parts.executors::nanoTime);
+    }
+
+    /** Forgets the order of the work, because the peers have changed. */
+    void restart() {
+        queue.clear();
+        census = null;
+        roundOpen = false;
+        outdated = true;
+        moves.cancelWaiting();
+        scans.hurry();
+    }
+
+    /** Queues a pin if it needs a move. */
+    void consider(Pin pin, Map<PeerId, CopyState> reported) {
+        if (!holders.containsAll(pin.allocations())) {
+            scans.retry();
+        }
+        PinNeed need = need(pin, reported);
+        if (need != null && !queue.offer(need, pin.cid())) {
+            scans.retry();
+        }
+    }
+
+    /** A peer that is not the controlling one only runs the drains that it alone knows of. */
+    private @Nullable PinNeed need(Pin pin, Map<PeerId, CopyState> reported) {
+        ClusterSnapshot now = cluster.get();
+        boolean mine = now.isControlledBy(parts.self)
+                || pin.allocations().stream().anyMatch(drains::isControlled);
+        return mine ? PinNeed.of(pin, now, moves.view(), reported) : null;
+    }
+
+    /**
+     * Does a bounded amount of work.
+     *
+     * @return the time until the next call; empty if only an event brings more work
+     */
+    Optional<Duration> advance(List<MoveSource> sources) {
+        PinsetCensus running = census;
+        if (running != null) {
+            if (!running.advance(cluster.get(), moves.view())) {
+                counted(running);
+            }
+            return Optional.of(Duration.ZERO);
+        }
+        boolean suspended = !cluster.get().suspension().isEmpty();
+        if (!suspended && !outdated && startQueued()) {
+            return Optional.of(Duration.ZERO);
+        }
+        boolean idle = isIdle();
+        if (roundOpen && (idle || suspended)) {
+            roundOpen = false;
+            unplaceable = unplaceableNow;
+            drains.audit(moves.pins());
+        }
+        if (drains.isUnfinished() && !suspended) {
+            scans.retry();
+        }
+        if (idle && !suspended && !outdated && cluster.get().hasMajority()) {
+            sources.forEach(this::startProposals);
+        }
+        Optional<Duration> delay = idle || scans.isUrgent() ? scans.delay(drains) : Optional.empty();
+        if (delay.filter(Duration::isZero).isPresent()) {
+            scans.began();
+            census = new PinsetCensus(parts);
+        }
+        return delay;
+    }
+
+    private void counted(PinsetCensus result) {
+        census = null;
+        outdated = false;
+        roundOpen = true;
+        unplaceableNow = 0;
+        holders = Set.copyOf(result.holders);
+        lacking = result.lacking;
+        scans.ended(result.busyNanos);
+        queue.plan(result.needs);
+        drains.counted(result.onLeaving);
+        if (!result.needs.isEmpty() && cluster.get().suspension().isEmpty()) {
+            scans.retry();
+        }
+    }
+
+    /** Starts moves as far as the limits allow; returns whether it has read a batch and should be called again. */
+    private boolean startQueued() {
+        for (PinNeed need = queue.mostUrgent(); need != null && moves.hasCapacity(); need = queue.mostUrgent()) {
+            if (need == PinNeed.NO_COPY && !moves.hasCapacityWithoutSource()) {
+                break;
+            }
+            Cid cid = queue.poll(need);
+            if (cid == null) {
+                queue.read(need, pin -> need(pin, Map.of()), this::isWorkable);
+                return true;
+            }
+            moves.start(cid, need);
+        }
+        return false;
+    }
+
+    /** Saves the survey of a pin for which nothing could be done. */
+    private boolean isWorkable(Pin pin) {
+        ClusterSnapshot now = cluster.get();
+        long usable = pin.allocations().stream()
+                .filter(holder -> now.isSettled(holder) && moves.view().permits(pin, holder))
+                .count();
+        if (usable >= PinNeed.wanted(pin) || moves.hasTarget(pin)) {
+            return true;
+        }
+        if (usable < PinNeed.min(pin)) {
+            unplaceableNow++;
+            example = pin.cid().toString();
+        }
+        return pin.allocations().stream()
+                .anyMatch(holder -> now.isEvacuating(holder) || !moves.view().permits(pin, holder));
+    }
+
+    private void startProposals(MoveSource source) {
+        // A proposal that ends at once frees its place, so the number of them is bounded here.
+        for (int i = 0; i < WorkQueue.MAX_QUEUED && moves.hasCapacity(); i++) {
+            Optional<Move> move = source.next();
+            if (move.isEmpty()) {
+                return;
+            }
+            moves.start(move.get(), source);
+        }
+    }
+
+    /** Whether nothing waits, except pins without a copy, which can take hours and must not delay the rest. */
+    boolean isIdle() {
+        PinNeed need = queue.mostUrgent();
+        return need == null || need == PinNeed.NO_COPY;
+    }
+
+    boolean isOutdated() {
+        return outdated;
+    }
+
+    Map<String, Long> waiting() {
+        return queue.waiting();
+    }
+}

@@ -1,0 +1,84 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.repair.control;
+
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.drain.DrainReport;
+import org.pinion.maintenance.repair.moves.PinNeed;
+import org.pinion.maintenance.repair.peers.ClusterSnapshot;
+import org.pinion.spi.Pin;
+import org.pinion.spi.placement.PlacementView;
+
+/** Counts what the pins need, in batches and without keeping any of them. Owned by the controller's lane. */
+final class PinsetCensus {
+    private static final int MAX_HOLDERS = 10_000;
+
+    /** The pins with each need. */
+    final Map<PinNeed, Long> needs = new EnumMap<>(PinNeed.class);
+
+    /** The peers that have allocations. */
+    final Set<PeerId> holders = new HashSet<>();
+
+    /** What is allocated to each leaving peer. */
+    final Map<PeerId, DrainReport.Amount> onLeaving = new HashMap<>();
+
+    /** The pins that lack a holder, whether or not repair is on. */
+    long lacking;
+
+    /** The time that the batches have taken. */
+    long busyNanos;
+
+    private final RepairParts parts;
+    private final PinsetReader reader;
+
+    PinsetCensus(RepairParts parts) {
+        this.parts = parts;
+        reader = new PinsetReader(parts);
+    }
+
+    /** Counts the next batch; returns false at the end. */
+    boolean advance(ClusterSnapshot cluster, PlacementView view) {
+        long began = parts.executors.nanoTime();
+        boolean more = reader.read(pin -> {
+            count(pin, cluster, view);
+            return true;
+        });
+        busyNanos += parts.executors.nanoTime() - began;
+        return more;
+    }
+
+    private void count(Pin pin, ClusterSnapshot cluster, PlacementView view) {
+        PinNeed need = PinNeed.of(pin, cluster, view, Map.of());
+        if (need != null) {
+            needs.merge(need, 1L, Long::sum);
+        }
+        lacking += PinNeed.isShort(pin, cluster) ? 1 : 0;
+        for (PeerId holder : pin.allocations()) {
+            if (holders.size() < MAX_HOLDERS) {
+                holders.add(holder);
+            }
+            if (cluster.leaving().containsKey(holder)) {
+                onLeaving.put(
+                        holder,
+                        onLeaving.getOrDefault(holder, DrainReport.Amount.NONE).plus(1, parts.size(pin.cid())));
+            }
+        }
+    }
+}

@@ -1,0 +1,240 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.repair.drain;
+
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.moves.PinNeed;
+import org.pinion.maintenance.repair.peers.ClusterSnapshot;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.placement.CopyState;
+import org.pinion.spi.placement.CopySurvey;
+import org.pinion.spi.placement.ReplicaMover;
+
+/**
+ * One pass that finds the pins that still depend on a leaving peer: those allocated to it, those that it retains, and those
+ * that are allocated everywhere. It changes nothing, and works in batches. Blocks; not thread-safe.
+ */
+public final class DrainAudit implements AutoCloseable {
+    private static final int BATCH = 32;
+
+    /** The most members that are asked for their copy of a pin that is allocated everywhere. */
+    private static final int MAX_ASKED = 8;
+
+    /** How a pin depends on the peer. */
+    public enum Outcome {
+        /** It does not need the peer. */
+        SAFE,
+        /** Other peers are fetching it, or the peer itself has not pinned it yet and may have the only blocks. */
+        COPYING,
+        /** It needs the peer's copy, and no other peer is fetching it. */
+        BLOCKED,
+        /** It has too few complete copies, and the peer cannot supply one. */
+        UNDER_REPLICATED
+    }
+
+    /**
+     * What an audit covers.
+     *
+     * @param moving pins that are known to be on their way
+     * @param everywhere the pins that are allocated everywhere and have not been found elsewhere yet
+     */
+    public record Scope(Set<Cid> moving, Predicate<Pin> everywhere) {}
+
+    private final RepairParts parts;
+    private final PeerId peer;
+    private final ClusterSnapshot cluster;
+    private final Scope scope;
+    private final List<PeerId> others;
+    private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
+    private @Nullable Cursor<Cid> retained;
+    private @Nullable Cursor<Pin> pins;
+    private boolean everywhereSafe = true;
+    private @Nullable Cid example;
+
+    public DrainAudit(RepairParts parts, PeerId peer, ClusterSnapshot cluster, Scope scope) {
+        this.parts = parts;
+        this.peer = peer;
+        this.cluster = cluster;
+        this.scope = scope;
+        others = witnesses(parts.self, peer, cluster);
+    }
+
+    /** The peers that are asked for a pin that is allocated everywhere; this peer first, because that is cheapest. */
+    public static List<PeerId> witnesses(PeerId self, PeerId leaving, ClusterSnapshot cluster) {
+        return cluster.online().stream()
+                .filter(member -> !member.equals(leaving) && cluster.isSettled(member))
+                .sorted(Comparator.comparing((PeerId member) -> !member.equals(self))
+                        .thenComparing(member -> !cluster.writers().contains(member))
+                        .thenComparing(Comparator.naturalOrder()))
+                .limit(MAX_ASKED)
+                .toList();
+    }
+
+    /** Asks the first witness, which settles most pins, and otherwise all of them and the leaving peer. */
+    public static CompletionStage<CopySurvey> surveyEverywhere(
+            ReplicaMover mover, Pin pin, List<PeerId> witnesses, PeerId leaving) {
+        return mover.survey(pin, witnesses.stream().limit(1).toList())
+                .thenCompose(first -> first.complete(witnesses) > 0
+                        ? CompletableFuture.completedFuture(first)
+                        : mover.survey(
+                                pin,
+                                Stream.concat(witnesses.stream(), Stream.of(leaving))
+                                        .toList()));
+    }
+
+    /** Audits the next batch; returns false when the pass is over. */
+    public boolean advance() {
+        Map<Pin, CompletionStage<Outcome>> batch = new LinkedHashMap<>();
+        boolean more = pins == null ? takeRetained(batch) : takePins(pins, batch);
+        batch.forEach((pin, outcome) -> count(pin, RepairParts.await(outcome)));
+        return more;
+    }
+
+    private boolean takeRetained(Map<Pin, CompletionStage<Outcome>> batch) {
+        if (retained == null) {
+            retained = cluster.live().contains(peer) ? parts.mover.get().retainedCopies(peer) : Cursor.empty();
+        }
+        for (int i = 0; i < BATCH; i++) {
+            Cid cid = retained.next();
+            if (cid == null) {
+                pins = parts.state.get().list(null);
+                break;
+            }
+            parts.currentPin(cid).filter(pin -> pin.isRemote(peer)).ifPresent(pin -> batch.put(pin, retainedCopy(pin)));
+        }
+        return true;
+    }
+
+    private boolean takePins(Cursor<Pin> all, Map<Pin, CompletionStage<Outcome>> batch) {
+        for (int read = 0; batch.size() < BATCH && read < BATCH * BATCH; read++) {
+            Pin listed = all.next();
+            if (listed == null) {
+                return false;
+            }
+            if (concerns(listed)) {
+                // The cursor shows the pin as it was when the pass began, so it is read again.
+                parts.currentPin(listed.cid())
+                        .filter(this::concerns)
+                        .ifPresent(pin -> batch.put(pin, pin.isEverywhere() ? everywhere(pin) : allocated(pin)));
+            }
+        }
+        return true;
+    }
+
+    private boolean concerns(Pin pin) {
+        return pin.isEverywhere()
+                ? pin.type() != PinType.META && scope.everywhere.test(pin)
+                : pin.allocations().contains(peer);
+    }
+
+    /** Copies on other leaving peers count while they are allocated, because the drain of those peers sees to them. */
+    private CompletionStage<Outcome> retainedCopy(Pin pin) {
+        return parts.mover
+                .get()
+                .survey(pin, pin.allocations())
+                .thenApply(survey -> byOthers(pin, survey, pin.allocations()));
+    }
+
+    private CompletionStage<Outcome> allocated(Pin pin) {
+        if (scope.moving.contains(pin.cid())) {
+            return CompletableFuture.completedFuture(Outcome.COPYING);
+        }
+        List<PeerId> staying =
+                pin.allocations().stream().filter(cluster::isSettled).toList();
+        return parts.mover.get().survey(pin, pin.allocations()).thenApply(survey -> {
+            Outcome outcome = byOthers(pin, survey, staying);
+            // A pin that is still allocated to the peer is not safe: the write that drops the peer is missing.
+            return outcome == Outcome.SAFE ? Outcome.BLOCKED : withOwnCopy(survey.state(peer), outcome);
+        });
+    }
+
+    private CompletionStage<Outcome> everywhere(Pin pin) {
+        return surveyEverywhere(parts.mover.get(), pin, others, peer).thenApply(survey -> {
+            Outcome outcome = byOthers(pin, survey, others);
+            return outcome == Outcome.SAFE ? outcome : withOwnCopy(survey.state(peer), outcome);
+        });
+    }
+
+    private static Outcome byOthers(Pin pin, CopySurvey survey, List<PeerId> holders) {
+        if (survey.complete(holders) >= PinNeed.min(pin)) {
+            return Outcome.SAFE;
+        }
+        return holders.stream().anyMatch(holder -> survey.state(holder).isInProgress())
+                ? Outcome.COPYING
+                : Outcome.BLOCKED;
+    }
+
+    private static Outcome withOwnCopy(CopyState copy, Outcome ifNeeded) {
+        if (!copy.mayHaveContent()) {
+            return Outcome.UNDER_REPLICATED;
+        }
+        return copy.isInProgress() ? Outcome.COPYING : ifNeeded;
+    }
+
+    private void count(Pin pin, Outcome outcome) {
+        counts.merge(outcome, 1L, Long::sum);
+        everywhereSafe &= !pin.isEverywhere() || outcome == Outcome.SAFE;
+        if (outcome == Outcome.BLOCKED && example == null) {
+            example = pin.cid();
+        }
+    }
+
+    /** How many pins had an outcome so far. */
+    public long count(Outcome outcome) {
+        return counts.getOrDefault(outcome, 0L);
+    }
+
+    /** How many pins still depend on the peer. */
+    public long remaining() {
+        return count(Outcome.COPYING) + count(Outcome.BLOCKED);
+    }
+
+    /** Whether each audited pin that is allocated everywhere has a complete copy on another peer. */
+    public boolean isEverywhereSafe() {
+        return everywhereSafe;
+    }
+
+    /** One of the blocked pins; empty if there is none. */
+    public String example() {
+        return example == null ? "" : example.toString();
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (retained != null) {
+                retained.close();
+            }
+        } finally {
+            if (pins != null) {
+                pins.close();
+            }
+        }
+    }
+}

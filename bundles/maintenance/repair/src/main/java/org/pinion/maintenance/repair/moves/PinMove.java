@@ -1,0 +1,398 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.repair.moves;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.peers.ClusterSnapshot;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.placement.CopyState;
+import org.pinion.spi.placement.CopySurvey;
+import org.pinion.spi.placement.Move;
+import org.pinion.spi.placement.MoveSource;
+import org.pinion.spi.placement.PlacementView;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one pin to where its copies should be. Each step surveys the holders, plans, and lets the mover write; between steps
+ * only the peers that are fetching are polled. Owned by the controller's lane.
+ */
+final class PinMove {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.repair");
+
+    private static final Duration MIN_POLL = Duration.ofMillis(15);
+    private static final Duration MAX_POLL = Duration.ofSeconds(5);
+
+    /** How long an online peer may take to learn of a write. */
+    private static final Duration PROPAGATION = Duration.ofSeconds(15);
+
+    /** How long a move waits for its best target before it takes an equally well placed one, and how long its survey is good. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
+    /** The rate below which a target counts as stalled. */
+    private static final long MIN_BYTES_PER_SECOND = 1_000_000;
+
+    /** A pin that others keep changing is left to the next scan. */
+    private static final int MAX_CONFLICTS = 3;
+
+    /** A move that a {@link MoveSource} wants. */
+    record Proposal(Move move, MoveSource source) {}
+
+    /** A copy that a target is expected to fetch. */
+    static final class Fetch {
+        final PeerId peer;
+        final long sinceNanos;
+        CopyState state = CopyState.UNKNOWN;
+
+        Fetch(PeerId peer, long sinceNanos) {
+            this.peer = peer;
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    private record Step(Pin pin, CopySurvey survey, AllocationPlan plan) {}
+
+    final Cid cid;
+    final @Nullable PinNeed need;
+    private final MoveScheduler scheduler;
+    private final RepairParts parts;
+    private final @Nullable Proposal proposal;
+    private final Map<PeerId, Fetch> fetches = new HashMap<>();
+    private final Set<PeerId> abandoned = new HashSet<>();
+    private final Set<PeerId> dropped = new HashSet<>();
+    private @Nullable Step waitingStep;
+    private Cancellable timer = () -> {};
+    private long bytes;
+    private long changedNanos;
+    private int copied;
+    private int conflicts;
+    private boolean written;
+    private boolean impatient;
+    private boolean stalledOnce;
+    private boolean underReplicated;
+    private boolean over;
+
+    PinMove(MoveScheduler scheduler, Cid cid, @Nullable PinNeed need, @Nullable Proposal proposal) {
+        this.scheduler = scheduler;
+        this.cid = cid;
+        this.need = need;
+        this.proposal = proposal;
+        parts = scheduler.parts;
+        changedNanos = parts.executors.nanoTime();
+    }
+
+    void begin() {
+        guarded(() -> {
+            bytes = proposal == null ? parts.size(cid) : proposal.move.bytes();
+            step();
+        });
+    }
+
+    private void step() {
+        Pin pin = parts.currentPin(cid).filter(PinNeed::isMovable).orElse(null);
+        if (pin == null) {
+            end(proposal == null);
+            return;
+        }
+        ClusterSnapshot cluster = scheduler.cluster.get();
+        List<PeerId> asked = new ArrayList<>(pin.allocations());
+        if (asked.stream()
+                .noneMatch(peer -> !peer.equals(parts.self) && cluster.online().contains(peer))) {
+            // Some other peer has to confirm that the pin still exists.
+            cluster.writers().stream()
+                    .filter(peer -> !peer.equals(parts.self))
+                    .sorted()
+                    .limit(2)
+                    .forEach(asked::add);
+        }
+        then(parts.mover.get().survey(pin, asked), survey -> surveyed(pin, survey));
+    }
+
+    private void surveyed(Pin pin, CopySurvey survey) {
+        ClusterSnapshot cluster = scheduler.cluster.get();
+        if (survey.disputed()) {
+            if (elapsed(changedNanos).compareTo(PROPAGATION) < 0) {
+                later(this::step);
+            } else {
+                end(false);
+            }
+            return;
+        }
+        review(pin, survey, cluster);
+        AllocationPlan plan = proposal == null
+                ? AllocationPlan.of(
+                        pin,
+                        survey,
+                        cluster,
+                        scheduler.view(),
+                        abandoned,
+                        (holders, count) -> choose(pin, holders, count))
+                : proposed(pin, survey, proposal.move);
+        if (plan == null || (!plan.added().isEmpty() && !cluster.suspension().isEmpty())) {
+            end(false);
+        } else if (plan.added().isEmpty()) {
+            write(new Step(pin, survey, plan));
+        } else {
+            waitingStep = new Step(pin, survey, plan);
+            timer = scheduler.lane.schedule(
+                    MAX_WAIT,
+                    () -> guarded(() -> {
+                        scheduler.stopWaiting(this);
+                        impatient = true;
+                        step();
+                    }));
+            scheduler.await(this);
+        }
+    }
+
+    /** Ends the fetches that have completed, failed or stalled. */
+    private void review(Pin pin, CopySurvey survey, ClusterSnapshot cluster) {
+        boolean hasCopy = survey.complete(pin.allocations()) > 0;
+        for (Fetch fetch : List.copyOf(fetches.values())) {
+            fetch.state = survey.state(fetch.peer);
+            if (pin.allocations().contains(fetch.peer) && isPending(fetch, cluster)) {
+                continue;
+            }
+            fetches.remove(fetch.peer);
+            if (fetch.state == CopyState.COMPLETE) {
+                copied++;
+                scheduler.failures.succeeded(fetch.peer);
+            } else if (pin.allocations().contains(fetch.peer) && (hasCopy || fetch.state == CopyState.NO_SPACE)) {
+                LOG.info("{} did not arrive at {}, which reports {}", cid, parts.name(fetch.peer), fetch.state);
+                stalledOnce |= fetch.state.isInProgress();
+                abandoned.add(fetch.peer);
+                scheduler.failures.failed(cid, fetch.peer);
+                scheduler.failures.blame(fetch.peer);
+            }
+        }
+        scheduler.admit();
+    }
+
+    /** A second target that is as slow as the first is waited for: the pin is then larger than is known. */
+    private boolean isPending(Fetch fetch, ClusterSnapshot cluster) {
+        Duration took = elapsed(fetch.sinceNanos);
+        if (fetch.state == CopyState.UNKNOWN) {
+            return cluster.online().contains(fetch.peer)
+                    && elapsed(changedNanos).compareTo(PROPAGATION) < 0;
+        }
+        Duration limit = scheduler.settings.get().stallTimeout().plusSeconds(bytes / MIN_BYTES_PER_SECOND);
+        return fetch.state.isInProgress() && took.compareTo(stalledOnce ? limit.multipliedBy(10) : limit) < 0;
+    }
+
+    private List<PeerId> choose(Pin pin, List<PeerId> holders, int count) {
+        PlacementView view = scheduler.view();
+        Set<PeerId> avoided = scheduler.avoided(pin);
+        List<PeerId> best = view.choose(pin, holders, avoided, count, bytes);
+        if (!impatient || best.size() != 1) {
+            return best;
+        }
+        avoided.addAll(scheduler.busyPeers());
+        List<PeerId> idle = view.choose(pin, holders, avoided, 1, bytes);
+        Pin planned = pin.withAllocations(
+                Stream.concat(holders.stream(), best.stream()).toList());
+        return !idle.isEmpty() && view.permitsMove(planned, best.get(0), idle.get(0)) ? idle : best;
+    }
+
+    /** Null if the proposal does not fit the pin any more. */
+    private @Nullable AllocationPlan proposed(Pin pin, CopySurvey survey, Move move) {
+        if (!pin.allocations().contains(move.source())) {
+            return written ? AllocationPlan.of(pin, move, false) : null;
+        }
+        if (written) {
+            return pin.allocations().contains(move.target())
+                    ? AllocationPlan.of(pin, move, abandoned.contains(move.target()))
+                    : null;
+        }
+        PlacementView view = scheduler.view();
+        boolean fits = survey.complete(pin.allocations()) == pin.allocations().size()
+                && pin.allocations().size() <= PinNeed.max(pin)
+                && !scheduler.avoided(pin).contains(move.target())
+                && view.refusal(move.target(), bytes).isEmpty()
+                && view.permitsMove(pin, move.source(), move.target());
+        return fits ? AllocationPlan.of(pin, move, false) : null;
+    }
+
+    /** Called when the limits allow the copies that this move waits for. */
+    void admitted() {
+        timer.cancel();
+        Step step = Objects.requireNonNull(waitingStep);
+        guarded(() -> {
+            // Moves that were admitted meanwhile may have reserved the space.
+            if (wantedPeers().stream()
+                    .anyMatch(peer -> scheduler.view().refusal(peer, bytes).isPresent())) {
+                later(this::step);
+                return;
+            }
+            for (PeerId peer : step.plan.added()) {
+                fetches.put(peer, new Fetch(peer, parts.executors.nanoTime()));
+                parts.reserve(peer, cid, bytes);
+            }
+            write(step);
+        });
+    }
+
+    private void write(Step step) {
+        ClusterSnapshot cluster = scheduler.cluster.get();
+        List<PeerId> expected = step.plan.targets().stream()
+                .filter(peer -> isExpected(peer, step, cluster))
+                .toList();
+        int required = step.plan.optional()
+                ? (int) step.plan.targets().stream()
+                        .filter(cluster.online()::contains)
+                        .count()
+                : step.survey.complete(step.plan.targets()) + expected.size();
+        then(parts.mover.get().move(step.pin, step.plan.targets(), required, step.survey), result -> {
+            if (result.isPresent()) {
+                stepped(step, result.get(), expected);
+            } else if (++conflicts < MAX_CONFLICTS) {
+                later(this::step);
+            } else {
+                end(false);
+            }
+        });
+    }
+
+    /** Whether a target is expected to complete its copy. */
+    private boolean isExpected(PeerId peer, Step step, ClusterSnapshot cluster) {
+        CopyState state = step.survey.state(peer);
+        boolean uninformed = state == CopyState.UNKNOWN
+                && cluster.online().contains(peer)
+                && elapsed(changedNanos).compareTo(PROPAGATION) < 0;
+        return step.plan.added().contains(peer) || (!abandoned.contains(peer) && (state.isInProgress() || uninformed));
+    }
+
+    private void stepped(Step step, List<PeerId> allocations, List<PeerId> expected) {
+        List<PeerId> targets = step.plan.targets();
+        boolean replicated = step.survey.complete(targets) >= PinNeed.min(step.pin);
+        if (!Set.copyOf(allocations).equals(Set.copyOf(step.pin.allocations()))) {
+            written = true;
+            changedNanos = parts.executors.nanoTime();
+        }
+        for (PeerId holder : step.pin.allocations()) {
+            if (!allocations.contains(holder)) {
+                dropped.add(holder);
+                fetches.remove(holder);
+                underReplicated |=
+                        !replicated && scheduler.cluster.get().leaving().containsKey(holder);
+                if (step.survey.state(holder).isFailed()) {
+                    scheduler.failures.failed(cid, holder);
+                }
+            }
+        }
+        boolean hasSources = allocations.size() > targets.size();
+        if (hasSources && step.survey.complete(allocations) > 0) {
+            // These may have been added by an earlier controller; they count against the limits like this move's own.
+            expected.forEach(peer -> fetches.putIfAbsent(peer, new Fetch(peer, parts.executors.nanoTime())));
+        }
+        if (fetches.isEmpty()) {
+            boolean cancelled = proposal != null && !targets.contains(proposal.move.target());
+            end(!hasSources && replicated && !cancelled);
+        } else {
+            later(() -> poll(step.pin.withAllocations(allocations)));
+        }
+    }
+
+    private void poll(Pin pin) {
+        then(parts.mover.get().survey(pin, List.copyOf(fetches.keySet())), survey -> {
+            ClusterSnapshot cluster = scheduler.cluster.get();
+            fetches.values().forEach(fetch -> fetch.state = survey.state(fetch.peer));
+            if (fetches.values().stream().allMatch(fetch -> isPending(fetch, cluster))
+                    && parts.currentPin(cid).filter(pin::equals).isPresent()) {
+                scheduler.admit();
+                later(() -> poll(pin));
+            } else {
+                step();
+            }
+        });
+    }
+
+    /** Pauses for a tenth of the time since the last write, which adds no more than that to a move of any size. */
+    private void later(Runnable next) {
+        long pause = Math.max(
+                MIN_POLL.toNanos(),
+                Math.min(MAX_POLL.toNanos(), elapsed(changedNanos).toNanos() / 10));
+        timer = scheduler.lane.schedule(Duration.ofNanos(pause), () -> guarded(next));
+    }
+
+    private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
+        stage.whenComplete((value, failure) -> scheduler.lane.executeAlways(() -> guarded(() -> {
+            if (failure != null) {
+                throw ClusterException.of(failure);
+            }
+            next.accept(value);
+        })));
+    }
+
+    private void guarded(Runnable task) {
+        if (over) {
+            return;
+        }
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.debug("the move of {} is retried later: {}", cid, e.toString());
+            end(false);
+        }
+    }
+
+    void end(boolean settled) {
+        if (over) {
+            return;
+        }
+        over = true;
+        timer.cancel();
+        String reason = proposal == null ? Objects.requireNonNull(need).reason() : proposal.source.reason();
+        scheduler.ended(this, new MoveResult(reason, settled, bytes, copied, Set.copyOf(dropped), underReplicated));
+        if (proposal != null) {
+            proposal.source.finished(proposal.move, settled);
+        }
+    }
+
+    private Duration elapsed(long sinceNanos) {
+        return Duration.ofNanos(parts.executors.nanoTime() - sinceNanos);
+    }
+
+    Collection<Fetch> fetches() {
+        return fetches.values();
+    }
+
+    long bytesInFlight() {
+        return bytes * fetches.size();
+    }
+
+    List<PeerId> wantedPeers() {
+        return waitingStep == null ? List.of() : waitingStep.plan.added();
+    }
+
+    long wantedBytes() {
+        return bytes * wantedPeers().size();
+    }
+}

@@ -1,0 +1,216 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.repair.peers;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.common.RepairSettings;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.placement.LiveMembers;
+
+/** Follows the members, and takes {@link ClusterSnapshot}s of them. Every peer does, so that a successor knows the past. */
+public final class ClusterWatch {
+    /** A peer that has just started gives the others this many ping intervals to be heard. */
+    private static final int PINGS_UNTIL_HEARD = 4;
+
+    /** The least grace for an IPFS node that is down beside its live peer, and for counting in the majority. */
+    private static final Duration MIN_PATIENCE = Duration.ofMinutes(10);
+
+    /** How long an offline peer that holds nothing counts for the majority at most. */
+    private static final Duration MAX_MEMORY = Duration.ofDays(1);
+
+    /** Peers with repair on and space for their writes come first. */
+    private static final Comparator<LiveMembers.Member> FITNESS =
+            Comparator.comparing(LiveMembers.Member::full).thenComparing(member -> !member.repairs());
+
+    private final RepairParts parts;
+    private final PeerStates states;
+    private final KnownPeers known;
+    private final Map<PeerId, PeerAbsence> absences = new HashMap<>();
+    private Map<PeerId, Duration> graceLeft = Map.of();
+    private @Nullable PeerId deputy;
+    private @Nullable Long refusedNanos;
+
+    /** For one lane. */
+    public ClusterWatch(RepairParts parts, PeerStates states) {
+        this.parts = parts;
+        this.states = states;
+        known = new KnownPeers(parts.store);
+    }
+
+    /**
+     * Takes a snapshot.
+     *
+     * @param holders the peers that have allocations, as far as they are known
+     */
+    public ClusterSnapshot observe(Set<PeerId> holders, RepairSettings settings) {
+        LiveMembers source = parts.members.now();
+        ClusterConfig config = parts.config.now();
+        List<LiveMembers.Member> members = source == null ? List.of() : source.list();
+        Set<PeerId> live = ClusterSnapshot.select(members, member -> true);
+        if (config == null || !live.contains(parts.self) || parts.store.now() == null) {
+            return ClusterSnapshot.EMPTY;
+        }
+        states.refresh();
+        Map<PeerId, Departure> leaving = new HashMap<>(states.local());
+        leaving.putAll(states.recorded());
+        Set<PeerId> online = ClusterSnapshot.select(members, LiveMembers.Member::ipfsUp);
+        Set<PeerId> writers = ClusterSnapshot.select(members, LiveMembers.Member::writes);
+        Set<PeerId> watched = union(union(holders, writers), known.get());
+        Set<PeerId> lost = account(watched, live, online, settings, config.settings());
+        Set<PeerId> voters = voters(holders, writers, live, leaving, settings);
+        Set<PeerId> missing = filter(voters, peer -> !live.contains(peer));
+        return new ClusterSnapshot(
+                elect(members),
+                live,
+                online,
+                lost,
+                filter(
+                        online,
+                        peer -> absences.containsKey(peer) && absence(peer).isFlapping()),
+                Map.copyOf(leaving),
+                writers,
+                missing,
+                voters.size() - missing.size(),
+                !config.settings().disableRepinning(),
+                settings.replaceAboveMin(),
+                suspension(settings));
+    }
+
+    /** Updates the absences, and returns the peers whose grace period is over. */
+    private Set<PeerId> account(
+            Set<PeerId> watched,
+            Set<PeerId> live,
+            Set<PeerId> online,
+            RepairSettings settings,
+            ClusterSettings cluster) {
+        long now = parts.executors.nanoTime();
+        absences.keySet().retainAll(watched);
+        Map<PeerId, Duration> left = new HashMap<>();
+        for (PeerId peer : watched) {
+            PeerAbsence absence = absence(peer);
+            absence.update(online.contains(peer), now, settings.gracePeriod());
+            if (!absence.isOnline()) {
+                Duration least = absence.wasSeen()
+                        ? Duration.ZERO
+                        : cluster.monitorPingInterval().multipliedBy(PINGS_UNTIL_HEARD);
+                Duration grace = longer(settings.gracePeriod(), live.contains(peer) ? MIN_PATIENCE : least);
+                left.put(peer, longer(Duration.ZERO, grace.minus(absence.downtime())));
+            }
+        }
+        graceLeft = Map.copyOf(left);
+        return filter(left.keySet(), peer -> Duration.ZERO.equals(left.get(peer)));
+    }
+
+    private PeerAbsence absence(PeerId peer) {
+        return absences.computeIfAbsent(peer, key -> new PeerAbsence(parts.executors.nanoTime()));
+    }
+
+    /** The peers that count for the majority: the members where there is a list, else the known writers and the holders. */
+    private Set<PeerId> voters(
+            Set<PeerId> holders,
+            Set<PeerId> writers,
+            Set<PeerId> live,
+            Map<PeerId, Departure> leaving,
+            RepairSettings settings) {
+        Set<PeerId> remembered = filter(union(known.get(), writers), peer -> !leaving.containsKey(peer));
+        boolean majority = 2 * filter(remembered, live::contains).size() > remembered.size();
+        // Only the majority may forget a peer early; the other side of a partition would forget its way into one.
+        Duration memory =
+                majority ? longer(settings.gracePeriod(), MIN_PATIENCE) : longer(settings.gracePeriod(), MAX_MEMORY);
+        known.set(filter(
+                remembered,
+                peer -> live.contains(peer)
+                        ? writers.contains(peer)
+                        : absence(peer).downtime().compareTo(memory) < 0));
+        Consensus listed = parts.quorum.now() == null ? null : parts.consensus.now();
+        if (listed != null) {
+            return Set.copyOf(listed.peers());
+        }
+        return filter(union(union(known.get(), writers), holders), peer -> {
+            Departure state = leaving.get(peer);
+            return live.contains(peer) || state == null || !state.retired();
+        });
+    }
+
+    private @Nullable PeerId elect(List<LiveMembers.Member> members) {
+        Map<PeerId, Departure> leaving = states.recorded();
+        List<PeerId> ranking = members.stream()
+                .filter(LiveMembers.Member::controls)
+                .sorted(FITNESS.thenComparing(member -> leaving.containsKey(member.peer()))
+                        .thenComparing(LiveMembers.Member::peer))
+                .map(LiveMembers.Member::peer)
+                .toList();
+        deputy = ranking.stream()
+                .filter(peer -> !peer.equals(parts.self))
+                .findFirst()
+                .orElse(null);
+        boolean distrusted = refusedNanos != null && parts.executors.nanoTime() - refusedNanos < MIN_PATIENCE.toNanos();
+        return ranking.isEmpty() || (distrusted && deputy != null) ? deputy : ranking.get(0);
+    }
+
+    private String suspension(RepairSettings settings) {
+        if (states.isPaused()) {
+            return "paused; run \"ipfs-cluster-ctl repair resume\"";
+        }
+        return settings.isWithinHours(parts.executors.clock().instant())
+                ? ""
+                : "outside the hours " + settings.hours() + " UTC (maintenance.repair.hours)";
+    }
+
+    /** The peer that controls if this one does not. */
+    public Optional<PeerId> deputy() {
+        return Optional.ofNullable(deputy);
+    }
+
+    /** Notes that a peer does not trust this one. If that is the deputy, it takes itself for the controller and is right. */
+    public void refusedBy(PeerId peer) {
+        if (Objects.equals(peer, deputy)) {
+            refusedNanos = parts.executors.nanoTime();
+        }
+    }
+
+    /** What was left of the grace period of each offline peer at the last snapshot. */
+    public Map<PeerId, Duration> graceLeft() {
+        return graceLeft;
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) >= 0 ? one : other;
+    }
+
+    private static Set<PeerId> filter(Set<PeerId> peers, Predicate<PeerId> wanted) {
+        return peers.stream().filter(wanted).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static Set<PeerId> union(Set<PeerId> some, Set<PeerId> others) {
+        Set<PeerId> all = new HashSet<>(some);
+        all.addAll(others);
+        return all;
+    }
+}
