@@ -114,7 +114,7 @@ final class RebalanceDocuments {
             text.append(": " + progress.moves() + " of " + moves(progress.plannedMoves()) + ", "
                     + size(progress.bytes()) + " of " + size(progress.plannedBytes()));
         }
-        text.append(progress.failedMoves() > 0 ? ", " + progress.failedMoves() + " failed" : "");
+        text.append(progress.failedMoves() > 0 ? ", " + progress.failedMoves() + " given up" : "");
         return text.append(status.reason().isEmpty() ? "" : " (" + status.reason() + ")")
                 .toString();
     }

@@ -20,8 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
@@ -210,10 +212,29 @@ class RebalanceComponentTest {
         rig.work(move -> !move.target().equals(broken));
 
         assertThat(cluster.allocated(second)).isEqualTo(50 * MB);
-        assertThat(rig.status(second)).contains("incomplete", "peer2 failed to fetch several copies in a row");
+        assertThat(rig.status(second)).contains("incomplete", "peer2 received none of the copies");
         assertThat(problems()).containsExactly("rebalance-incomplete");
         rig.call(second, "StopRebalance");
         assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void movesThatTheControllerGivesUpOnceAreTriedAgain() throws Exception {
+        request();
+        rig.take(40);
+        rig.finish(move -> false);
+        rig.work(move -> true);
+
+        assertThat(rig.status(second)).startsWith("Rebalance done: 50 moves, 50.0 MB, 40 given up");
+    }
+
+    @Test
+    void anotherPinTakesThePlaceOfOneThatCannotBeMoved() throws Exception {
+        Set<Cid> stuck = Set.copyOf(cluster.pins.keySet().stream().limit(5).toList());
+        request();
+        rig.work(move -> !stuck.contains(move.cid()));
+
+        assertThat(rig.status(second)).startsWith("Rebalance done: 50 moves, 50.0 MB, 10 given up");
     }
 
     @Test
@@ -230,9 +251,9 @@ class RebalanceComponentTest {
 
     @Test
     void aRequestNamesWhatItLacks() {
-        rig.unwritable = Optional.of("peer2 is too old");
+        rig.records.setUnavailable("peer2 is too old");
         assertThatThrownBy(this::request).hasMessage("a rebalance needs cluster records: peer2 is too old");
-        rig.unwritable = Optional.empty();
+        rig.records.setUnavailable(null);
         rig.services.get(second).remove(ReplicaController.class);
         assertThatThrownBy(this::request).hasMessageContaining("needs the replica controller");
     }

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -41,12 +41,11 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
-import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.state.PinState;
 
 /** Rebalance components of several peers, which share records and a controller whose moves the test ends. */
-final class RebalanceRig implements ClusterRecords, ReplicaController, PeerQueries {
+final class RebalanceRig implements ReplicaController, PeerQueries {
     final SimulatedCluster cluster = new SimulatedCluster();
     final Map<PeerId, ManualExecutors> executors = new HashMap<>();
     final Map<PeerId, RebalanceComponent> components = new HashMap<>();
@@ -57,8 +56,11 @@ final class RebalanceRig implements ClusterRecords, ReplicaController, PeerQueri
     final PeerId second = cluster.addPeer(10_000_000_000L);
     PeerId controlling = first;
     Optional<String> hold = Optional.empty();
-    Optional<String> unwritable = Optional.empty();
-    private final Map<String, byte[]> records = new HashMap<>();
+    final MemoryClusterRecords records = new MemoryClusterRecords();
+
+    RebalanceRig() {
+        records.listen((table, key) -> List.copyOf(components.values()).forEach(one -> one.changed(table, key)));
+    }
 
     void start(PeerId peer, Map<String, ?> settings) {
         TestServices parts = new TestServices();
@@ -68,7 +70,7 @@ final class RebalanceRig implements ClusterRecords, ReplicaController, PeerQueri
         parts.put(PeerSpaces.class, cluster);
         parts.put(PeerNames.class, cluster);
         parts.put(Placement.class, () -> cluster);
-        parts.put(ClusterRecords.class, this);
+        parts.put(ClusterRecords.class, records);
         parts.put(ReplicaController.class, this);
         parts.put(PeerQueries.class, this);
         services.put(peer, parts);
@@ -138,38 +140,6 @@ final class RebalanceRig implements ClusterRecords, ReplicaController, PeerQueri
                 type.getClassLoader(),
                 new Class<?>[] {type},
                 (self, method, arguments) -> answer.apply(method.getName(), arguments)));
-    }
-
-    @Override
-    public CompletionStage<Void> put(String table, String key, byte[] value) {
-        records.put(key, value);
-        List.copyOf(components.values()).forEach(component -> component.changed(table, key));
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletionStage<Void> delete(String table, String key) {
-        throw new AssertionError("a put survives a concurrent delete");
-    }
-
-    @Override
-    public Optional<byte[]> get(String table, String key) {
-        return Optional.ofNullable(records.get(key));
-    }
-
-    @Override
-    public Cursor<ClusterRecord> scan(String table, String prefix) {
-        throw new AssertionError("not used");
-    }
-
-    @Override
-    public List<String> tables() {
-        throw new AssertionError("not used");
-    }
-
-    @Override
-    public Optional<String> unavailable() {
-        return unwritable;
     }
 
     @Override

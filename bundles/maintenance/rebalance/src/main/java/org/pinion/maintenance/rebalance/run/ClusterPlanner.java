@@ -69,7 +69,7 @@ final class ClusterPlanner {
                                         || view.candidates().contains(peer))
                                 .orElse(null),
                         failingTargets.contains(peer)
-                                ? "failed to fetch several copies in a row"
+                                ? "received none of the copies that were moved to it"
                                 : view.refusal(peer, 0).orElse("")))
                 .toList();
         Participants participants = new Participants(reports, current.maxCapacityRatio());

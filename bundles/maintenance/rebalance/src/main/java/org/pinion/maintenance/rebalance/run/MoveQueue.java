@@ -16,30 +16,35 @@ package org.pinion.maintenance.rebalance.run;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.rebalance.plan.RebalancePlan;
 import org.pinion.spi.placement.Move;
 
-/** The moves of one rebalance that wait for the controller or are in flight, and how the others ended. Any thread. */
+/**
+ * The moves of one rebalance that wait for the controller or are in flight, and how the others ended. The controller also gives
+ * up sound moves, for example when a repair comes up, so a pin or a target is avoided only after failing in two plans. Any thread.
+ */
 final class MoveQueue {
     /** How many moves are derived ahead. */
     static final int BATCH = 1024;
 
     private static final int MAX_FAILED_PINS = 10_000;
     private static final int MAX_FAILURES_IN_A_ROW = 8;
+    private static final int FAILED_PLANS = 2;
 
     private final Deque<Move> waiting = new ArrayDeque<>();
     private final Map<Cid, Move> inFlight = new HashMap<>();
-    private final Set<Cid> failedPins = new HashSet<>();
+    private final Map<Cid, Integer> pinFailures = new HashMap<>();
     private final Map<PeerId, Integer> failuresInARow = new HashMap<>();
-    private final Set<PeerId> failingTargets = new HashSet<>();
+    private final Map<PeerId, Integer> abortedPlans = new HashMap<>();
+    private boolean aborted;
     private RebalanceStatus.Progress progress;
 
     MoveQueue(RebalanceStatus.Progress progress) {
@@ -47,7 +52,9 @@ final class MoveQueue {
     }
 
     synchronized void add(List<Move> moves) {
-        waiting.addAll(moves);
+        if (!aborted) {
+            waiting.addAll(moves);
+        }
     }
 
     /** The next move of a pin that has none in flight. */
@@ -70,17 +77,27 @@ final class MoveQueue {
         progress = progress.after(move, moved);
         if (moved) {
             failuresInARow.remove(move.target());
+            abortedPlans.remove(move.target());
             return;
         }
-        if (failedPins.size() < MAX_FAILED_PINS) {
-            failedPins.add(move.cid());
+        if (pinFailures.size() < MAX_FAILED_PINS || pinFailures.containsKey(move.cid())) {
+            pinFailures.merge(move.cid(), 1, Integer::sum);
         }
-        if (failuresInARow.merge(move.target(), 1, Integer::sum) >= MAX_FAILURES_IN_A_ROW) {
-            failingTargets.add(move.target());
+        if (failuresInARow.merge(move.target(), 1, Integer::sum) == MAX_FAILURES_IN_A_ROW) {
+            abortedPlans.merge(move.target(), 1, Integer::sum);
+            aborted = true;
+            waiting.clear();
         }
     }
 
+    /** Whether so many moves to one target have failed that the rest of the plan is void. */
+    synchronized boolean isAborted() {
+        return aborted;
+    }
+
     synchronized void planned(RebalancePlan.Work work) {
+        aborted = false;
+        failuresInARow.clear();
         progress = progress.planning(work);
     }
 
@@ -92,11 +109,11 @@ final class MoveQueue {
         inFlight.clear();
     }
 
-    /** Gives failed pins and targets another chance, because the peers have changed. */
+    /** Gives failed pins and targets another chance, because the circumstances have changed. */
     synchronized void forgetFailures() {
-        failedPins.clear();
+        pinFailures.clear();
         failuresInARow.clear();
-        failingTargets.clear();
+        abortedPlans.clear();
     }
 
     synchronized int waiting() {
@@ -112,10 +129,17 @@ final class MoveQueue {
     }
 
     synchronized Set<Cid> failedPins() {
-        return Set.copyOf(failedPins);
+        return failedRepeatedly(pinFailures);
     }
 
     synchronized Set<PeerId> failingTargets() {
-        return Set.copyOf(failingTargets);
+        return failedRepeatedly(abortedPlans);
+    }
+
+    private static <T> Set<T> failedRepeatedly(Map<T, Integer> failures) {
+        return failures.entrySet().stream()
+                .filter(entry -> entry.getValue() >= FAILED_PLANS)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 }

@@ -45,7 +45,7 @@ final class RebalanceRun {
     static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
 
     /** Bounds a rebalance that cannot catch up with new pins. */
-    private static final int MAX_ROUNDS = 5;
+    private static final int MAX_ROUNDS = 8;
 
     private static final int MAX_PINS_PER_BATCH = 20_000;
 
@@ -58,7 +58,6 @@ final class RebalanceRun {
     private volatile boolean cancelled;
 
     private Set<PeerId> plannedPeers = Set.of();
-    private Set<PeerId> plannedFailingTargets = Set.of();
     private @Nullable MoveGenerator generator;
     private @Nullable Cid position;
     private int rounds;
@@ -107,6 +106,8 @@ final class RebalanceRun {
             forgetLostMoves(controller);
             Optional<String> hold = controller.holdReason();
             if (hold.isPresent()) {
+                queue.forgetFailures();
+                rounds = 0;
                 lastSettledNanos = nanoTime.getAsLong();
                 status = status.with(State.HELD, "the replica controller takes no moves: " + hold.get());
             } else {
@@ -132,7 +133,7 @@ final class RebalanceRun {
             queue.forgetFailures();
             rounds = 0;
             dropPlan();
-        } else if (!queue.failingTargets().equals(plannedFailingTargets)) {
+        } else if (queue.isAborted()) {
             dropPlan();
         }
         if (generator == null && queue.waiting() == 0 && queue.inFlight() == 0) {
@@ -146,7 +147,7 @@ final class RebalanceRun {
         lastSettledNanos = nanoTime.getAsLong();
         if (status.state().isActive()) {
             status = status.with(State.RUNNING, "");
-            while (generator != null && queue.waiting() < MoveQueue.BATCH / 2 && !cancelled) {
+            while (generator != null && queue.waiting() < MoveQueue.BATCH / 2 && !cancelled && !queue.isAborted()) {
                 deriveBatch(generator);
             }
             if (queue.waiting() > 0) {
@@ -174,11 +175,9 @@ final class RebalanceRun {
 
     private void plan(Set<PeerId> present) {
         status = status.with(State.RUNNING, "planning");
-        Set<PeerId> failingTargets = queue.failingTargets();
-        RebalancePlan plan = planner.plan(queue.failedPins(), failingTargets, this::isCancelled);
+        RebalancePlan plan = planner.plan(queue.failedPins(), queue.failingTargets(), this::isCancelled);
         List<PeerId> offline = planner.offlinePeers();
         plannedPeers = present;
-        plannedFailingTargets = failingTargets;
         expectedPeers.clear();
         expectedPeers.addAll(present);
         queue.planned(plan.work());
