@@ -48,6 +48,7 @@ public final class Bench {
             "join-mixed",
             "memory",
             "gc",
+            "healing",
             "relay",
             "proxy",
             "kubo",
@@ -114,6 +115,7 @@ public final class Bench {
             case "join" -> new JoinBench(folder.resolve("join"), table).run();
             case "join-mixed" -> new JoinBench(folder.resolve("join-mixed"), table).runMixed();
             case "memory" -> new MemoryBench(folder.resolve("memory"), table).run();
+            case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
             case "proxy" -> new ProxyBench(folder.resolve("proxy"), table).run();
