@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
@@ -112,7 +113,7 @@ final class GcBench {
         measure(peer, "    block/rm, the first", () -> remove(single.first().subList(0, 1)));
         measure(
                 peer,
-                "    block/rm, the next 99 calls",
+                "    block/rm, 99 more blocks",
                 () -> remove(single.first().subList(1, REMOVED_BLOCKS)));
 
         // Each sample is a full GC of the JVM, so the heap gets a collection of its own. The first sample has the marks
@@ -159,9 +160,7 @@ final class GcBench {
     }
 
     private void remove(List<Cid> blocks) throws IOException, InterruptedException {
-        for (Cid cid : blocks) {
-            rpc("block/rm?arg=" + cid);
-        }
+        rpc("block/rm?" + blocks.stream().map(cid -> "arg=" + cid).collect(Collectors.joining("&")));
     }
 
     private String rpc(String command) throws IOException, InterruptedException {
