@@ -64,7 +64,7 @@ public final class NodeGc implements AutoCloseable {
         lane = executors.lane("ipfsconnector.embedded.gc", 1024);
         status = new GcStatus(settings, executors.clock(), event -> publish(events, event), () -> ended(node));
         runner = new GcRunner(settings, node.network(), executors, lane, status, new AwaitedPins(parts));
-        sources = new ReclaimableSources(context);
+        sources = new ReclaimableSources(parts);
         SpaceRequests requests = new SpaceRequests();
         SpaceRecovery recovery = new SpaceRecovery(settings, runner, sources, requests, status);
         scheduler = new GcScheduler(settings, node.repos(), recovery, requests, status, executors, lane);

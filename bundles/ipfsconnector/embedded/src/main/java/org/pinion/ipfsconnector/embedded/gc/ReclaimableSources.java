@@ -13,58 +13,28 @@
  */
 package org.pinion.ipfsconnector.embedded.gc;
 
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.function.Predicate;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
 
-/** The registered {@link ReclaimableContent} services, such as the trash. Thread-safe; methods block. */
+/** The highest ranked {@link ReclaimableContent}, such as the trash, if there is one. Thread-safe; methods block. */
 final class ReclaimableSources {
-    private final BundleContext context;
+    private final Part<ReclaimableContent> content;
 
-    ReclaimableSources(BundleContext context) {
-        this.context = context;
+    ReclaimableSources(Parts parts) {
+        content = parts.of(ReclaimableContent.class);
     }
 
-    /** Asks the services in the order of their ranking until one has unpinned something; returns whether one has. */
+    /** Returns whether anything was unpinned. */
     boolean release(long bytes) {
-        return untilTrue(source -> source.release(bytes));
+        ReclaimableContent current = content.now();
+        return current != null && current.release(bytes);
     }
 
     void releaseAll() {
-        untilTrue(source -> {
-            source.releaseAll();
-            return false;
-        });
-    }
-
-    private boolean untilTrue(Predicate<ReclaimableContent> action) {
-        for (ServiceReference<?> reference : references()) {
-            if (context.getService(reference) instanceof ReclaimableContent source) {
-                try {
-                    if (action.test(source)) {
-                        return true;
-                    }
-                } finally {
-                    context.ungetService(reference);
-                }
-            }
-        }
-        return false;
-    }
-
-    private List<ServiceReference<?>> references() {
-        try {
-            ServiceReference<?>[] found = context.getServiceReferences(ReclaimableContent.class.getName(), null);
-            return found == null
-                    ? List.of()
-                    : Arrays.stream(found).sorted(Collections.reverseOrder()).toList();
-        } catch (InvalidSyntaxException impossible) {
-            throw new IllegalStateException("a lookup without a filter was refused", impossible);
+        ReclaimableContent current = content.now();
+        if (current != null) {
+            current.releaseAll();
         }
     }
 }
