@@ -24,6 +24,7 @@ import org.pinion.client.command.Invocation;
 import org.pinion.client.command.Option;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.placement.PlacementRules;
 
 /** The options of commands that make a pin, by pinning or adding. Any thread. */
 public final class PinFlags {
@@ -62,7 +63,10 @@ public final class PinFlags {
                 Option.text("", "name of the pin", "name", "n"),
                 Option.text("", "remove the pin after this duration, for example 72h", "expire-in"),
                 Option.texts("metadata as key=value; can be repeated", "metadata"),
-                Option.text("", peers, "allocations", "allocs"));
+                Option.text("", peers, "allocations", "allocs"),
+                Option.texts("place copies only on peers with TAG=VALUE or peer=NAME; can be repeated", "require"),
+                Option.texts("place no copies on peers with TAG=VALUE or peer=NAME; can be repeated", "exclude"),
+                Option.text("", "spread the copies over the values of this tag", "spread"));
     }
 
     /** What the options of both lists say; fails as the invocation wants it if they cannot be used. */
@@ -97,6 +101,12 @@ public final class PinFlags {
                 throw call.unusable("metadata", "not key=value: \"" + pair + "\"");
             }
             metadata.put(pair.substring(0, equals), pair.substring(equals + 1));
+        }
+        for (String rule : List.of("require", "exclude", "spread")) {
+            if (call.given(rule)) {
+                String text = rule.equals("spread") ? call.option(rule) : String.join(",", call.options(rule));
+                metadata.put(PlacementRules.METADATA_PREFIX + rule, text);
+            }
         }
         return metadata;
     }

@@ -114,6 +114,17 @@ class PinFlagsTest {
     }
 
     @Test
+    void placementRulesBecomeReservedMetadata() {
+        Run run = Run.of("--require=region=eu", "--require=region=us", "--exclude=peer=old", "--spread=region");
+
+        assertThat(PinFlags.read(run, PinFlagsTest::peer).build().metadata())
+                .isEqualTo(Map.of(
+                        "pinion.placement.require", "region=eu,region=us",
+                        "pinion.placement.exclude", "peer=old",
+                        "pinion.placement.spread", "region"));
+    }
+
+    @Test
     void whatCannotBeReadIsToldByItsOption() {
         assertThatThrownBy(() -> PinFlags.read(Run.of("--metadata=a"), PinFlagsTest::peer))
                 .hasMessage("metadata: not key=value: \"a\"");

@@ -275,7 +275,7 @@ public final class PinAllocator implements Placement {
             return "takes no pins at the moment";
         }
         return monitor.latest("ping", peer).isEmpty()
-                ? "has not been heard from"
+                ? "is offline"
                 : "has no valid metric " + String.join(" or ", missing) + ", which the allocator needs";
     }
 

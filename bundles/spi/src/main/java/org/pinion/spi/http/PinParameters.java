@@ -29,6 +29,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.placement.PlacementRules;
 
 /** Reads options of pins from a query. Pure; every failure is {@code BAD_REQUEST}. */
 public final class PinParameters {
@@ -156,6 +157,12 @@ public final class PinParameters {
                 metadata.put(name.substring(META.length()), values.get(0));
             }
         });
+        for (String rule : List.of("require", "exclude", "spread")) {
+            String text = String.join(",", request.query().getOrDefault(rule, List.of()));
+            if (!text.isEmpty()) {
+                metadata.put(PlacementRules.METADATA_PREFIX + rule, text);
+            }
+        }
         return metadata;
     }
 

@@ -1,0 +1,207 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.placement;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
+import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.placement.Placement;
+import org.pinion.spi.placement.PlacementConstraint;
+import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.query.PeerNames;
+
+/** Says for each peer why it has or would get a copy of a pin, or why not. Any thread; may block. */
+final class Explainer {
+    private static final int MAX_PEERS = 1000;
+    private static final long PREVIEW_SECONDS = 10;
+
+    private final RuleEngine engine;
+    private final PeerTags directory;
+    private final Part<Pinset> pinset;
+    private final Part<Placement> placement;
+    private final Part<PeerNames> names;
+    private final Part<PinSizes> sizes;
+    private final Part<ClusterConfig> config;
+    private final Part<Allocator> allocator;
+    private final Part<Monitor> monitor;
+
+    Explainer(Parts parts, RuleEngine engine, PeerTags directory) {
+        this.engine = engine;
+        this.directory = directory;
+        pinset = parts.of(Pinset.class);
+        placement = parts.of(Placement.class);
+        names = parts.of(PeerNames.class);
+        sizes = parts.of(PinSizes.class);
+        config = parts.of(ClusterConfig.class);
+        allocator = parts.of(Allocator.class);
+        monitor = parts.of(Monitor.class);
+    }
+
+    /** Explains the stored pin, or a new one if there is none or options are given. */
+    Map<String, Object> explain(Cid cid, PinOptions options) {
+        Pin stored = pinset.get().get(cid).orElse(null);
+        if (stored != null && options.equals(PinOptions.NONE)) {
+            String headline = stored.type() == PinType.META
+                    ? " is sharded content. Each shard is a pin with its own allocations; explain the CID of a shard."
+                    : " is pinned. The reasons are those of now; the ones at the time of pinning are not recorded.";
+            return new Report(stored, true).json(cid + headline, "");
+        }
+        Pin pin = Pin.of(cid, engine.validate(config.get().settings().withDefaults(options)));
+        String intro = cid + (stored == null ? " is not pinned." : " is pinned, which is ignored here.");
+        try {
+            List<PeerId> chosen = pinset.get()
+                    .allocateBlocks(pin)
+                    .toCompletableFuture()
+                    .get(PREVIEW_SECONDS, TimeUnit.SECONDS);
+            return new Report(pin.withAllocations(chosen), false)
+                    .json(intro + " A new pin would be allocated as follows.", "");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted while explaining " + cid, e);
+        } catch (ExecutionException | TimeoutException e) {
+            ClusterException failure = ClusterException.of(e);
+            if (failure.code() != ErrorCode.NOT_ENOUGH_PEERS) {
+                throw failure;
+            }
+            return new Report(pin, false)
+                    .json(
+                            intro + " A new pin would be refused, because too few peers can take a copy.",
+                            String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /** One explanation. */
+    private final class Report {
+        private final Pin pin;
+        private final boolean stored;
+        private final PlacementView view = placement.get().view();
+        private final PlacementConstraint constraint;
+        private final long bytes;
+        private final List<PeerId> nextInLine;
+
+        Report(Pin pin, boolean stored) {
+            this.pin = pin;
+            this.stored = stored;
+            constraint = engine.snapshot().apply(pin);
+            PinSizes known = stored ? sizes.now() : null;
+            bytes = known == null ? 0 : known.size(pin.cid()).orElse(0);
+            nextInLine = view.choose(pin, pin.allocations(), Set.of(), MAX_PEERS, bytes);
+        }
+
+        Map<String, Object> json(String headline, String refusal) {
+            Rules rules = constraint instanceof RuleConstraint own ? own.rules() : new Rules(List.of(), List.of(), "");
+            String violation = stored
+                    ? new PinInspector(view, engine).violation(pin).map(found -> found.describe(directory)).orElse("")
+                    : "";
+            List<Map<String, Object>> peers = peers().stream().map(this::row).toList();
+            StringJoiner message = new StringJoiner("\n").add(headline);
+            message.add("Copies: "
+                    + (pin.isEverywhere()
+                            ? "everywhere"
+                            : pin.options().replicationMin() + " to " + pin.options().replicationMax())
+                    + ". Rules: " + rules + ".");
+            if (!violation.isEmpty()) {
+                message.add("The pin breaks its rules: " + violation + ".");
+            }
+            for (Map<String, Object> peer : peers) {
+                message.add((Boolean.TRUE.equals(peer.get("chosen")) ? "  + " : "  - ") + peer.get("name") + " "
+                        + peer.get("reason") + (Map.of().equals(peer.get("metrics")) ? "" : " " + peer.get("metrics")));
+            }
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("cid", pin.cid().toString());
+            json.put("stored", stored);
+            json.put("replication_min", pin.options().replicationMin());
+            json.put("replication_max", pin.options().replicationMax());
+            json.put("rules", rules.json());
+            json.put("violation", violation);
+            json.put("refusal", refusal);
+            json.put("peers", peers);
+            json.put("message", message.toString());
+            return json;
+        }
+
+        private List<PeerId> peers() {
+            Set<PeerId> all = new LinkedHashSet<>(pin.allocations());
+            all.addAll(nextInLine);
+            all.addAll(view.candidates());
+            all.addAll(names.get().members());
+            return pin.type() == PinType.META ? List.of() : all.stream().limit(MAX_PEERS).toList();
+        }
+
+        private Map<String, Object> row(PeerId peer) {
+            Map<String, String> metrics = new LinkedHashMap<>();
+            if (!pin.isEverywhere()) {
+                for (String name : allocator.get().metrics()) {
+                    monitor.get().latest(name, peer).ifPresent(metric -> metrics.put(name, metric.value()));
+                }
+            }
+            Map<String, Object> row = new LinkedHashMap<>();
+            row.put("peer", peer.toString());
+            row.put("name", directory.name(peer));
+            row.put("chosen", !pin.isRemote(peer));
+            row.put("reason", reason(peer));
+            row.put("group", constraint.verdict(peer).group());
+            row.put("metrics", metrics);
+            return row;
+        }
+
+        private String reason(PeerId peer) {
+            if (pin.isEverywhere()) {
+                return "is allocated, as every peer is";
+            }
+            PlacementConstraint.Verdict verdict = constraint.verdict(peer);
+            String byRule = verdict.refusal();
+            String obstacle = byRule != null && verdict.violated()
+                    ? byRule
+                    : view.refusal(peer, bytes).orElse(byRule == null ? "" : byRule);
+            int place = pin.allocations().indexOf(peer);
+            if (place >= 0) {
+                return (stored ? "is allocated" : "is choice " + (place + 1))
+                        + (verdict.group().isEmpty() ? "" : ", for " + verdict.group())
+                        + (obstacle.isEmpty() ? "" : ", but " + obstacle);
+            }
+            if (!obstacle.isEmpty()) {
+                return obstacle;
+            }
+            if (pin.allocations().isEmpty()) {
+                return "is eligible";
+            }
+            boolean covered = !verdict.group().isEmpty()
+                    && pin.allocations().stream()
+                            .anyMatch(holder -> constraint.verdict(holder).group().equals(verdict.group()));
+            return "is eligible and number " + (nextInLine.indexOf(peer) + 1) + " in line for another copy"
+                    + (covered ? "; " + verdict.group() + " has a copy already" : "");
+        }
+    }
+}

@@ -1,0 +1,81 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.placement;
+
+import java.util.List;
+import java.util.Map;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.config.Secrets;
+import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.placement.MoveSource;
+import org.pinion.spi.placement.PlacementRules;
+
+/** Registers the placement rules, the monitor of violations and the endpoints. */
+@Component(
+        name = "org.pinion.maintenance.placement",
+        service = {},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class PlacementComponent {
+    private final Parts parts;
+    private final RuleEngine engine;
+    private final ViolationMonitor violations;
+    private final List<ServiceRegistration<?>> registrations;
+
+    /** Takes its section of service.json. */
+    @Activate
+    public PlacementComponent(
+            BundleContext context,
+            Map<String, Object> section,
+            @Reference Executors executors,
+            @Reference Secrets secrets) {
+        parts = new Parts(context);
+        PeerTags directory = new PeerTags(parts, executors);
+        engine = new RuleEngine(directory);
+        engine.configure(SectionValues.of(section));
+        violations = new ViolationMonitor(secrets.peerId(), parts, executors, engine, directory);
+        registrations = List.of(
+                context.registerService(PlacementRules.class, engine, null),
+                context.registerService(PinsetListener.class, violations, null),
+                context.registerService(ProblemSource.class, violations, null),
+                context.registerService(FigureSource.class, violations, null),
+                context.registerService(MoveSource.class, violations, null),
+                context.registerService(EndpointProvider.class, new PlacementEndpoints(parts, engine, directory), null));
+    }
+
+    @Modified
+    void modified(Map<String, Object> section) {
+        engine.configure(SectionValues.of(section));
+    }
+
+    @Deactivate
+    void close() {
+        registrations.forEach(ServiceRegistration::unregister);
+        parts.close();
+        violations.close();
+    }
+}
