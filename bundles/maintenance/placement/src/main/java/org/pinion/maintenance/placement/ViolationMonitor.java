@@ -149,11 +149,12 @@ final class ViolationMonitor implements PinsetListener, ProblemSource, FigureSou
         long began = executors.nanoTime();
         try {
             PlacementView view = placement.get().view();
+            PinState pinset = state.get();
             List<Object> conditions = conditions(view);
             if (pinsChanged || !conditions.equals(scannedUnder)) {
                 pinsChanged = false;
                 scannedUnder = conditions;
-                publish(scan(view), controller.now());
+                publish(scan(pinset, view), controller.now());
             }
         } catch (RuntimeException e) {
             pinsChanged = true;
@@ -174,10 +175,10 @@ final class ViolationMonitor implements PinsetListener, ProblemSource, FigureSou
         return conditions;
     }
 
-    private Tally scan(PlacementView view) {
+    private Tally scan(PinState pinset, PlacementView view) {
         Tally found = new Tally();
         PinInspector inspector = new PinInspector(view, engine);
-        try (Cursor<Pin> pins = state.get().list(null)) {
+        try (Cursor<Pin> pins = pinset.list(null)) {
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw new ClusterException(ErrorCode.UNAVAILABLE, "the bundle is stopping");
