@@ -80,10 +80,8 @@ final class Explainer {
         Pin pin = Pin.of(cid, engine.validate(config.get().settings().withDefaults(options)));
         String intro = cid + (stored == null ? " is not pinned." : " is pinned, which is ignored here.");
         try {
-            List<PeerId> chosen = pinset.get()
-                    .allocateBlocks(pin)
-                    .toCompletableFuture()
-                    .get(PREVIEW_SECONDS, TimeUnit.SECONDS);
+            List<PeerId> chosen =
+                    pinset.get().allocateBlocks(pin).toCompletableFuture().get(PREVIEW_SECONDS, TimeUnit.SECONDS);
             return new Report(pin.withAllocations(chosen), false)
                     .json(intro + " A new pin would be allocated as follows.", "");
         } catch (InterruptedException e) {
@@ -122,14 +120,18 @@ final class Explainer {
         Map<String, Object> json(String headline, String refusal) {
             Rules rules = constraint instanceof RuleConstraint own ? own.rules() : new Rules(List.of(), List.of(), "");
             String violation = stored
-                    ? new PinInspector(view, engine).violation(pin).map(found -> found.describe(directory)).orElse("")
+                    ? new PinInspector(view, engine)
+                            .violation(pin)
+                            .map(found -> found.describe(directory))
+                            .orElse("")
                     : "";
             List<Map<String, Object>> peers = peers().stream().map(this::row).toList();
             StringJoiner message = new StringJoiner("\n").add(headline);
             message.add("Copies: "
                     + (pin.isEverywhere()
                             ? "everywhere"
-                            : pin.options().replicationMin() + " to " + pin.options().replicationMax())
+                            : pin.options().replicationMin() + " to "
+                                    + pin.options().replicationMax())
                     + ". Rules: " + rules + ".");
             if (!violation.isEmpty()) {
                 message.add("The pin breaks its rules: " + violation + ".");
@@ -156,7 +158,9 @@ final class Explainer {
             all.addAll(nextInLine);
             all.addAll(view.candidates());
             all.addAll(names.get().members());
-            return pin.type() == PinType.META ? List.of() : all.stream().limit(MAX_PEERS).toList();
+            return pin.type() == PinType.META
+                    ? List.of()
+                    : all.stream().limit(MAX_PEERS).toList();
         }
 
         private Map<String, Object> row(PeerId peer) {
@@ -199,7 +203,8 @@ final class Explainer {
             }
             boolean covered = !verdict.group().isEmpty()
                     && pin.allocations().stream()
-                            .anyMatch(holder -> constraint.verdict(holder).group().equals(verdict.group()));
+                            .anyMatch(
+                                    holder -> constraint.verdict(holder).group().equals(verdict.group()));
             return "is eligible and number " + (nextInLine.indexOf(peer) + 1) + " in line for another copy"
                     + (covered ? "; " + verdict.group() + " has a copy already" : "");
         }

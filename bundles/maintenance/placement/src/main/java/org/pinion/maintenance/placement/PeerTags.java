@@ -79,7 +79,9 @@ final class PeerTags {
         long oldest = Math.min(Metric.unixNanos(executors.clock().instant()), newest - REPORT_NANOS);
         Map<String, String> tags = new TreeMap<>();
         for (Metric metric : reported) {
-            if (metric.valid() && metric.expireUnixNanos() >= oldest && !metric.name().equals(NO_TAGS)) {
+            if (metric.valid()
+                    && metric.expireUnixNanos() >= oldest
+                    && !metric.name().equals(NO_TAGS)) {
                 tags.put(metric.name().substring(PREFIX.length()), metric.value());
             }
         }

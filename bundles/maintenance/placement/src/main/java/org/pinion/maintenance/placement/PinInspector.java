@@ -99,12 +99,14 @@ final class PinInspector {
         if (openGroups.size() >= MAX_CACHED) {
             openGroups.clear();
         }
-        return openGroups.computeIfAbsent(constraint, key -> view.candidates().stream()
-                .filter(peer -> isOpen(peer, constraint))
-                .map(peer -> constraint.verdict(peer).group())
-                .filter(group -> !group.isEmpty())
-                .distinct()
-                .toList());
+        return openGroups.computeIfAbsent(
+                constraint,
+                key -> view.candidates().stream()
+                        .filter(peer -> isOpen(peer, constraint))
+                        .map(peer -> constraint.verdict(peer).group())
+                        .filter(group -> !group.isEmpty())
+                        .distinct()
+                        .toList());
     }
 
     private boolean hasOpenPeer(String group, Pin pin, PlacementConstraint constraint) {
@@ -115,7 +117,8 @@ final class PinInspector {
     }
 
     private boolean isOpen(PeerId peer, PlacementConstraint constraint) {
-        return constraint.verdict(peer).refusal() == null && view.refusal(peer, 0).isEmpty();
+        return constraint.verdict(peer).refusal() == null
+                && view.refusal(peer, 0).isEmpty();
     }
 
     /** The move that spreads a pin more evenly, if there is one. */

@@ -64,7 +64,8 @@ public final class PlacementComponent {
                 context.registerService(ProblemSource.class, violations, null),
                 context.registerService(FigureSource.class, violations, null),
                 context.registerService(MoveSource.class, violations, null),
-                context.registerService(EndpointProvider.class, new PlacementEndpoints(parts, engine, directory), null));
+                context.registerService(
+                        EndpointProvider.class, new PlacementEndpoints(parts, engine, directory), null));
     }
 
     @Modified

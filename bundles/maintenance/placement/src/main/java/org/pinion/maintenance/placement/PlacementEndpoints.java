@@ -106,9 +106,11 @@ final class PlacementEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
-        ApiSchema factor = ApiSchema.INTEGER.with("default", 0).with("minimum", -1).with("maximum", 1_000_000);
+        ApiSchema factor =
+                ApiSchema.INTEGER.with("default", 0).with("minimum", -1).with("maximum", 1_000_000);
         ApiSchema terms = ApiSchema.arrayOf(TEXT);
-        ApiSchema limit = ApiSchema.INTEGER.with("default", 1000).with("minimum", 1).with("maximum", 10_000);
+        ApiSchema limit =
+                ApiSchema.INTEGER.with("default", 1000).with("minimum", 1).with("maximum", 10_000);
         return List.of(
                 Endpoint.get("ExplainPlacement", "/explain/{cid}", "Explains why each peer gets a pin or does not")
                         .permission(Permission.READ)
@@ -128,7 +130,10 @@ final class PlacementEndpoints implements EndpointProvider {
                         .response(Payload.json(OVERVIEW))
                         .command(EndpointCommand.of("placement").shownAs("{message}"))
                         .json(call -> overview()),
-                Endpoint.get("PlacementViolations", "/placement/violations", "Lists the pins that break their placement rules")
+                Endpoint.get(
+                                "PlacementViolations",
+                                "/placement/violations",
+                                "Lists the pins that break their placement rules")
                         .permission(Permission.READ)
                         .parameters(
                                 Parameter.query("limit", limit, "The most pins to list"),

@@ -69,9 +69,11 @@ final class RuleConstraint implements PlacementConstraint {
                 return new Verdict("is excluded by " + (term.isPeer() ? "name or ID" : "its tag " + term), true, group);
             }
         }
-        for (String key : rules.require().stream().map(Rules.Term::key).distinct().toList()) {
-            List<Rules.Term> choices =
-                    rules.require().stream().filter(term -> term.key().equals(key)).toList();
+        for (String key :
+                rules.require().stream().map(Rules.Term::key).distinct().toList()) {
+            List<Rules.Term> choices = rules.require().stream()
+                    .filter(term -> term.key().equals(key))
+                    .toList();
             if (choices.stream().anyMatch(term -> matches(term, peer, tags))) {
                 continue;
             }

@@ -96,7 +96,8 @@ final class RuleEngine implements PlacementRules {
         try {
             return terms.stream()
                     .map(term -> term.isPeer()
-                            ? new Rules.Term(term.key(), directory.resolve(term.value()).toString())
+                            ? new Rules.Term(
+                                    term.key(), directory.resolve(term.value()).toString())
                             : term)
                     .toList();
         } catch (ClusterException e) {

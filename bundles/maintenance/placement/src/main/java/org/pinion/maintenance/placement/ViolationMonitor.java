@@ -170,7 +170,11 @@ final class ViolationMonitor implements PinsetListener, ProblemSource, FigureSou
     private List<Object> conditions(PlacementView view) {
         List<Object> conditions = new ArrayList<>(List.of(engine.defaults()));
         for (PeerId peer : view.candidates()) {
-            conditions.add(List.of(peer, directory.name(peer), directory.of(peer), view.refusal(peer, 0).isEmpty()));
+            conditions.add(List.of(
+                    peer,
+                    directory.name(peer),
+                    directory.of(peer),
+                    view.refusal(peer, 0).isEmpty()));
         }
         return conditions;
     }
@@ -213,7 +217,8 @@ final class ViolationMonitor implements PinsetListener, ProblemSource, FigureSou
         if (log != null && wasViolated != (found.total > 0)) {
             log.publish(
                     wasViolated
-                            ? new Event("placement.satisfied", Map.of("message", "all pins satisfy their placement rules"))
+                            ? new Event(
+                                    "placement.satisfied", Map.of("message", "all pins satisfy their placement rules"))
                             : new Event("placement.violated", Map.of("message", summary(found), "pins", found.total)));
         }
         if (repairs != null && found.total > 0) {
@@ -252,7 +257,8 @@ final class ViolationMonitor implements PinsetListener, ProblemSource, FigureSou
         checkIfDue();
         Tally last = tally;
         List<Figure> figures = new ArrayList<>();
-        figures.add(Figure.gauge("pinion_placement_pins", "Pins to which placement rules apply", (double) last.withRules));
+        figures.add(
+                Figure.gauge("pinion_placement_pins", "Pins to which placement rules apply", (double) last.withRules));
         for (Violation.Kind kind : Violation.Kind.values()) {
             double pins = last.counts.getOrDefault(kind, 0L).doubleValue();
             figures.add(Figure.gauge("pinion_placement_violations", "Pins that break their placement rules", pins)

@@ -66,31 +66,44 @@ class RuleEngineTest {
 
         assertThat(permitted("")).containsExactly(1);
         assertThat(permitted("exclude none")).containsExactly(1, 2);
-        assertThat(verdict("require region=us", 3)).isEqualTo(new PlacementConstraint.Verdict(null, false, "region=us"));
-        Pin everywhere = Pin.of(pin(1, "").cid(), PinOptions.builder().replication(-1, -1).build());
+        assertThat(verdict("require region=us", 3))
+                .isEqualTo(new PlacementConstraint.Verdict(null, false, "region=us"));
+        Pin everywhere = Pin.of(
+                pin(1, "").cid(), PinOptions.builder().replication(-1, -1).build());
         assertThat(cluster.engine.snapshot().apply(everywhere)).isSameAs(PlacementConstraint.NONE);
     }
 
     @Test
     void namesAreStoredAsIds() {
-        assertThat(cluster.engine.validate(pin(1, "exclude peer=p2, disk=hdd").options()).metadata())
+        assertThat(cluster.engine
+                        .validate(pin(1, "exclude peer=p2, disk=hdd").options())
+                        .metadata())
                 .isEqualTo(Map.of("pinion.placement.exclude", "peer=" + peer(2) + ",disk=hdd"));
     }
 
     @Test
     void wrongRulesAreRefusedWithTheirCause() {
         Map.of(
-                        "require eu", "write TAG=VALUE",
-                        "exclude region=eu,", "write TAG=VALUE",
-                        "spread region=eu", "the name of one tag",
-                        "spread regoin", "the known tags are [disk, region]",
-                        "exclude peer=p9", "no member is named p9",
-                        "require peer=p1; exclude peer=" + peer(1), "peer=p1 is both required and excluded",
-                        "prefer region=eu", "is reserved")
-                .forEach((rule, cause) -> assertThatThrownBy(() -> cluster.engine.validate(pin(1, rule).options()))
+                        "require eu",
+                        "write TAG=VALUE",
+                        "exclude region=eu,",
+                        "write TAG=VALUE",
+                        "spread region=eu",
+                        "the name of one tag",
+                        "spread regoin",
+                        "the known tags are [disk, region]",
+                        "exclude peer=p9",
+                        "no member is named p9",
+                        "require peer=p1; exclude peer=" + peer(1),
+                        "peer=p1 is both required and excluded",
+                        "prefer region=eu",
+                        "is reserved")
+                .forEach((rule, cause) -> assertThatThrownBy(
+                                () -> cluster.engine.validate(pin(1, rule).options()))
                         .hasMessageContaining(cause)
                         .isInstanceOfSatisfying(
-                                ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BAD_REQUEST)));
+                                ClusterException.class,
+                                e -> assertThat(e.code()).isEqualTo(ErrorCode.BAD_REQUEST)));
     }
 
     @Test
@@ -106,7 +119,9 @@ class RuleEngineTest {
         Function<Pin, PlacementConstraint> rules = cluster.engine.snapshot();
         PeerId peer = peer(1);
 
-        assertThat(IntStream.range(0, 1_000_000).filter(i -> rules.apply(pins.get(i % 2)).verdict(peer).violated()).count())
+        assertThat(IntStream.range(0, 1_000_000)
+                        .filter(i -> rules.apply(pins.get(i % 2)).verdict(peer).violated())
+                        .count())
                 .isEqualTo(500_000);
     }
 
@@ -115,6 +130,9 @@ class RuleEngineTest {
     }
 
     private List<Integer> permitted(String rules) {
-        return IntStream.rangeClosed(1, 5).filter(number -> verdict(rules, number).refusal() == null).boxed().toList();
+        return IntStream.rangeClosed(1, 5)
+                .filter(number -> verdict(rules, number).refusal() == null)
+                .boxed()
+                .toList();
     }
 }

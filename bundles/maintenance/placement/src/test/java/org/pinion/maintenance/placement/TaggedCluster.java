@@ -80,8 +80,14 @@ final class TaggedCluster implements Monitor, PeerNames, PinState, PlacementView
         }
         int copies = Math.max(1, holders.length);
         Cid cid = Cid.v1(Cid.RAW, Multihash.identity(new byte[] {(byte) number}));
-        return Pin.of(cid, PinOptions.builder().replication(copies, copies).metadata(metadata).build())
-                .withAllocations(IntStream.of(holders).mapToObj(TaggedCluster::peer).toList());
+        return Pin.of(
+                        cid,
+                        PinOptions.builder()
+                                .replication(copies, copies)
+                                .metadata(metadata)
+                                .build())
+                .withAllocations(
+                        IntStream.of(holders).mapToObj(TaggedCluster::peer).toList());
     }
 
     void tag(int number, String... tags) {

@@ -39,9 +39,11 @@ class ViolationMonitorTest {
         store(pin(4, "spread region", 1, 2, 3));
         store(pin(5, "", 1, 2));
 
-        assertThat(problemsLater()).singleElement().satisfies(problem -> assertThat(problem.text())
-                .startsWith("3 pins break their placement rules")
-                .contains("p1 has region=eu instead of the required region=us"));
+        assertThat(problemsLater())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.text())
+                        .startsWith("3 pins break their placement rules")
+                        .contains("p1 has region=eu instead of the required region=us"));
         assertThat(monitor.figures()).extracting(Figure::value).containsExactly(4.0, 1.0, 1.0, 1.0);
 
         IntStream.rangeClosed(1, 3).forEach(number -> store(pin(number, "", 1)));
