@@ -45,12 +45,12 @@ class PlacementRulesTest {
             TestPeer us2 = cluster.peer(2);
             await(cluster, eu0, "/explain/" + UNPINNED + "?replication=3&require=region=eu,region=us", "is choice 3");
 
-            String local = add(eu0, "local", "--local", "--rmin=2", "--rmax=2");
+            String local = add(eu0, "local", "--allocations=" + eu0.id(), "--rmin=2", "--rmax=2");
             assertThat(holders(eu0, local)).containsExactlyInAnyOrder(eu0.id(), us2.id());
             assertThat(eu0.ctl("explain", local).expectSuccess())
                     .contains("is pinned", "+ us2 is allocated", "- eu1 is eligible");
 
-            String ruled = add(eu0, "ruled", "--local", "--rmin=1", "--rmax=1", "--require=region=eu", "--exclude=peer=eu0");
+            String ruled = add(eu0, "ruled", "--rmin=1", "--rmax=1", "--require=region=eu", "--exclude=peer=eu0");
             assertThat(holders(eu0, ruled)).containsExactly(eu1.id());
             cluster.awaitStatus(eu0, ruled, "pinned", 1);
 
