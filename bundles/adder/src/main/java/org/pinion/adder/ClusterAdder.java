@@ -14,7 +14,6 @@
 package org.pinion.adder;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -150,16 +149,18 @@ public final class ClusterAdder implements Adder {
     }
 
     private Route route(Pin pin, boolean local) {
-        List<PeerId> allocations = new ArrayList<>(allocate(pin));
-        if (!local) {
-            Pin anywhere = pin.withOptions(
-                    pin.options().toBuilder().replication(1, MAX_RANKED).build());
-            return new Route(allocations, allocations, () -> allocate(anywhere));
+        // As a preferred peer, this one counts towards its group, and is subject to placement rules and filters.
+        boolean prefersSelf = local && pin.options().userAllocations().isEmpty() && !isEverywhere(pin.options());
+        PinOptions options = prefersSelf
+                ? pin.options().toBuilder().userAllocations(List.of(self)).build()
+                : pin.options();
+        List<PeerId> allocations = allocate(pin.withOptions(options));
+        if (local && (!prefersSelf || allocations.contains(self))) {
+            return new Route(allocations, List.of(self), List::of);
         }
-        if (!allocations.contains(self) && pin.options().userAllocations().isEmpty() && !allocations.isEmpty()) {
-            allocations.set(allocations.size() - 1, self);
-        }
-        return new Route(allocations, List.of(self), List::of);
+        Pin anywhere = pin.withOptions(
+                pin.options().toBuilder().replication(1, MAX_RANKED).build());
+        return new Route(allocations, allocations, () -> allocate(anywhere));
     }
 
     private List<PeerId> allocate(Pin pin) {

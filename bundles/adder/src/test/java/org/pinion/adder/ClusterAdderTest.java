@@ -186,7 +186,18 @@ class ClusterAdderTest {
     }
 
     @Test
-    void localAddSendsBlocksHereOnlyAndTakesTheLastAllocation() throws Exception {
+    void localAddOnAPeerThatGetsNoCopySendsTheBlocksToTheAllocatedPeers() throws Exception {
+        cluster.allocations = List.of(cluster.other);
+        cluster.store(cluster.other);
+        params.local = true;
+        add(new Source().text("f.txt", "hello"));
+        assertThat(cluster.store(cluster.other).blocks).hasSize(1);
+        assertThat(cluster.pins.get(0).allocations()).containsExactly(cluster.other);
+    }
+
+    @Test
+    void localAddSendsBlocksHereOnlyAndPrefersThisPeer() throws Exception {
+        cluster.takesPreferred = true;
         cluster.allocations = List.of(cluster.other);
         cluster.store(cluster.other);
         params.local = true;

@@ -74,6 +74,8 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
     List<PeerId> allocations = List.of(self, other);
     /** All peers, best first. */
     List<PeerId> ranking = List.of(self, other);
+
+    boolean takesPreferred;
     /** Pins that are taken before pinning fails. */
     int pinRoom = Integer.MAX_VALUE;
 
@@ -160,6 +162,9 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
 
     @Override
     public CompletionStage<List<PeerId>> allocateBlocks(Pin pin) {
+        if (takesPreferred && !pin.options().userAllocations().isEmpty()) {
+            return CompletableFuture.completedFuture(pin.options().userAllocations());
+        }
         return CompletableFuture.completedFuture(pin.options().replicationMax() > 100 ? ranking : allocations);
     }
 
