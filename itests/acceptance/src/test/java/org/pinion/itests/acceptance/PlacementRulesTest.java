@@ -39,31 +39,38 @@ class PlacementRulesTest {
 
     @Test
     void copiesFollowTheRulesAndExplainSaysWhy() throws Exception {
-        try (TestCluster cluster = TestCluster.of(List.of(peer("eu0"), peer("eu1"), peer("us2"))).start()) {
+        try (TestCluster cluster =
+                TestCluster.of(List.of(peer("eu0"), peer("eu1"), peer("us2"))).start()) {
             TestPeer eu0 = cluster.peer(0);
             TestPeer eu1 = cluster.peer(1);
             TestPeer us2 = cluster.peer(2);
             await(cluster, eu0, "/explain/" + UNPINNED + "?replication=3&require=region=eu,region=us", "is choice 3");
 
-            String local = add(eu0, "local", "--allocations=" + eu0.id(), "--rmin=2", "--rmax=2");
+            String local = add(eu0, "local", "--local", "--rmin=2", "--rmax=2");
             assertThat(holders(eu0, local)).containsExactlyInAnyOrder(eu0.id(), us2.id());
             assertThat(eu0.ctl("explain", local).expectSuccess())
                     .contains("is pinned", "+ us2 is allocated", "- eu1 is eligible");
 
-            String ruled = add(eu0, "ruled", "--rmin=1", "--rmax=1", "--require=region=eu", "--exclude=peer=eu0");
+            String ruled =
+                    add(eu0, "ruled", "--local", "--rmin=1", "--rmax=1", "--require=region=eu", "--exclude=peer=eu0");
             assertThat(holders(eu0, ruled)).containsExactly(eu1.id());
             cluster.awaitStatus(eu0, ruled, "pinned", 1);
 
-            assertThat(eu0.post("/pins/" + ruled + "?replication=1&require=region=us").status()).isEqualTo(200);
+            assertThat(eu0.post("/pins/" + ruled + "?replication=1&require=region=us")
+                            .status())
+                    .isEqualTo(200);
             await(cluster, eu0, "/allocations/" + ruled, "\"allocations\":[\"" + us2.id() + "\"]");
 
             Rest.Answer wrong = eu0.post("/pins/" + UNPINNED + "?replication=1&spread=regoin");
             assertThat(wrong.status()).isEqualTo(400);
             assertThat(wrong.body()).contains("no peer reports a tag");
-            assertThat(eu0.post("/pins/" + UNPINNED + "?replication=2&require=region=us").body())
-                    .contains("not enough peers to allocate CID", "eu1 has region=eu instead of the required region=us");
+            assertThat(eu0.post("/pins/" + UNPINNED + "?replication=2&require=region=us")
+                            .body())
+                    .contains(
+                            "not enough peers to allocate CID", "eu1 has region=eu instead of the required region=us");
 
-            eu0.service("shell", "-c", "cluster:config-set maintenance.placement.exclude region=us").expectSuccess();
+            eu0.service("shell", "-c", "cluster:config-set maintenance.placement.exclude region=us")
+                    .expectSuccess();
             await(cluster, eu0, "/placement", "is excluded by its tag region=us");
             assertThat(eu0.ctl("placement", "violations").expectSuccess()).contains(ruled, "forbidden");
 
@@ -77,7 +84,10 @@ class PlacementRulesTest {
     private TestPeer peer(String name) {
         return new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
             json.withObject("/informer/tags").putObject("tags").put("region", name.substring(0, 2));
-            json.withObject("/allocator/balanced").putArray("allocate_by").add("tag:region").add("freespace");
+            json.withObject("/allocator/balanced")
+                    .putArray("allocate_by")
+                    .add("tag:region")
+                    .add("freespace");
         });
     }
 
@@ -90,7 +100,10 @@ class PlacementRulesTest {
 
     private static List<String> holders(TestPeer peer, String cid) throws Exception {
         List<String> ids = new ArrayList<>();
-        new ObjectMapper().readTree(peer.get("/allocations/" + cid).body()).path("allocations").forEach(id -> ids.add(id.asText()));
+        new ObjectMapper()
+                .readTree(peer.get("/allocations/" + cid).body())
+                .path("allocations")
+                .forEach(id -> ids.add(id.asText()));
         return ids;
     }
 
