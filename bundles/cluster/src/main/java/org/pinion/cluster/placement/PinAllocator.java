@@ -15,7 +15,6 @@ package org.pinion.cluster.placement;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,7 +63,6 @@ public final class PinAllocator implements Placement {
     private final Part<PinSizes> sizes;
     private final Part<PeerSpaces> spaces;
     private final Part<PeerNames> names;
-    private final DrainingPeers draining = new DrainingPeers();
     private volatile Supplier<List<AllocationFilter>> filters = List::of;
 
     /**
@@ -213,35 +211,20 @@ public final class PinAllocator implements Placement {
         return directory == null ? peer.toString() : directory.name(peer);
     }
 
-    /** The allocations of a stored pin with a holder replaced, as far as other peers have free space. */
-    List<PeerId> replacing(Pin stored, PeerId holder) {
-        List<PeerId> others = new ArrayList<>(stored.allocations());
-        others.remove(holder);
-        PlacementView view = view();
-        int live = (int) others.stream().filter(view.candidates()::contains).count();
-        int wanted = Math.max(
-                stored.options().replicationMin() - live, stored.options().replicationMax() - others.size());
-        others.addAll(view.choose(stored, List.copyOf(others), Set.of(holder), wanted, size(stored)));
-        return others;
-    }
-
     private Candidates gather(Set<PeerId> avoid, ClusterSettings settings) {
         return new Candidates(
                 candidates(avoid, settings), fullPeers.full(), filters, peer -> exclusion(peer, settings));
     }
 
     /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */
-    Map<PeerId, Map<String, Metric>> candidates(Set<PeerId> avoid, ClusterSettings settings) {
+    private Map<PeerId, Map<String, Metric>> candidates(Set<PeerId> avoid, ClusterSettings settings) {
         Monitor monitor = this.monitor.get();
         Predicate<PeerId> eligible = eligibility.filter(settings);
         Instant now = executors.clock().instant();
         return AllocationRules.withAllMetrics(
                 allocator.get().metrics(),
                 monitor::latest,
-                peer -> !avoid.contains(peer)
-                        && !draining.contains(peer)
-                        && eligible.test(peer)
-                        && !isDead(monitor, peer, now));
+                peer -> !avoid.contains(peer) && eligible.test(peer) && !isDead(monitor, peer, now));
     }
 
     /** The informers' metrics of a dead peer can outlive its ping. */
@@ -300,10 +283,5 @@ public final class PinAllocator implements Placement {
         return failure.code() == ErrorCode.UNAVAILABLE
                 && failure.getCause() instanceof ClusterException cause
                 && cause.code() == ErrorCode.NOT_ENOUGH_PEERS;
-    }
-
-    /** The peers that get no new pins from this peer. */
-    DrainingPeers draining() {
-        return draining;
     }
 }
