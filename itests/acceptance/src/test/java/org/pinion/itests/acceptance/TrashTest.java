@@ -1,0 +1,197 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.TestPeer;
+
+/** An unpin is undone from the command line, at any peer of a running cluster. */
+@Extended
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class TrashTest {
+    @TempDir
+    static Path folder;
+
+    private static final Random RANDOM = new Random(41);
+    private static ContentCluster cluster;
+    private static TestPeer asked;
+    private static TestPeer holder;
+
+    @BeforeAll
+    static void start() {
+        cluster = new ContentCluster(
+                        2,
+                        false,
+                        folder,
+                        json -> json.withObject("/maintenance/trash").put("retention", "24h"))
+                .start();
+        asked = cluster.peer(0);
+        holder = cluster.peer(1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Content add(String options) throws Exception {
+        Content content = cluster.add(asked, RANDOM, 50_000, 1, holder);
+        assertThat(asked.post("/pins/" + content.cid() + "?replication-min=1&replication-max=1&" + options)
+                        .status())
+                .isEqualTo(200);
+        cluster.awaitReplicated(content);
+        return content;
+    }
+
+    private static void unpin(String cid) throws Exception {
+        Rest.Answer answer = asked.delete("/pins/" + cid);
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        awaitUnpinned(cid);
+    }
+
+    private static void awaitUnpinned(String cid) {
+        for (TestPeer peer : cluster.peers()) {
+            cluster.await(
+                    peer.name() + " sees the unpin",
+                    () -> peer.get("/allocations/" + cid).status() == 404 ? "" : "pinned");
+        }
+    }
+
+    private static String failure(String... command) {
+        Program.Result result = asked.ctl(command);
+        assertThat(result.exitCode()).as(result.toString()).isNotZero();
+        return result.out() + result.err();
+    }
+
+    @Test
+    void aPinComesBackByNameAsItWas() throws Exception {
+        Content content = add("name=thesis&meta-owner=ada&expire-in=100h");
+        JsonNode before = ContentCluster.pin(asked, content);
+        unpin(content.cid());
+        assertThat(ContentCluster.status(holder, content)).isEqualTo("unpinned");
+        assertThat(asked.ctl("trash", "ls", "--name", "thes").expectSuccess())
+                .containsPattern(content.cid() + " +\\S+ ago +2\\dh\\S+ +1 +thesis");
+
+        assertThat(asked.ctl("trash", "restore", "thesis").expectSuccess())
+                .contains("restored " + content.cid() + " (thesis) from " + holder.name());
+        assertThat(ContentCluster.pin(asked, content)).isEqualTo(before);
+        cluster.awaitReplicated(content);
+        cluster.collectGarbage();
+        assertThat(cluster.holders(content)).containsExactly(holder);
+        assertThat(failure("trash", "restore", content.cid())).contains("is pinned");
+    }
+
+    @Test
+    void manyPinsComeBackAtOnceAndAnAmbiguousNameIsRefused() throws Exception {
+        Content first = add("name=twin");
+        Content second = add("name=twin");
+        unpin(first.cid());
+        unpin(second.cid());
+        assertThat(failure("trash", "restore", "twin")).contains(first.cid(), second.cid());
+        assertThat(asked.post("/trash/restore").status()).isEqualTo(400);
+        assertThat(asked.post("/trash/restore?since=yesterday").body()).contains("must be a duration");
+        assertThat(asked.post("/trash/restore?name=twin&dry-run=true").body()).contains("would restore " + first.cid());
+        assertThat(asked.get("/allocations/" + first.cid()).status()).isEqualTo(404);
+
+        assertThat(asked.ctl("trash", "restore", "--since", "10m", "--name", "twin")
+                        .expectSuccess())
+                .contains("restored " + first.cid(), "restored " + second.cid());
+        cluster.awaitReplicated(first);
+        cluster.awaitReplicated(second);
+    }
+
+    @Test
+    void shardedContentComesBackWithItsShards() throws Exception {
+        byte[] bytes = new byte[1_500_000];
+        RANDOM.nextBytes(bytes);
+        Path file = Files.write(folder.resolve("large"), bytes);
+        asked.ctl("add", "-Q", "--shard", "--shard-size", "600000", "--rmin", "1", "--rmax", "1", file.toString())
+                .expectSuccess();
+        String cid = new ObjectMapper()
+                .readTree(asked.get("/allocations?filter=meta-pin").body())
+                .path("cid")
+                .asText();
+        cluster.await(
+                "the shards are pinned",
+                () -> asked.get("/pins?filter=queued,pinning,error").body().strip());
+        List<String> before =
+                asked.get("/allocations?filter=all").body().lines().toList();
+        unpin(cid);
+        assertThat(asked.get("/allocations?filter=all").body()).doesNotContain("shard-pin");
+
+        assertThat(holder.post("/trash/restore?pin=" + cid).body()).contains("restored " + cid);
+        cluster.await("all parts are back", () -> {
+            List<String> now =
+                    asked.get("/allocations?filter=all").body().lines().toList();
+            return now.equals(before) ? "" : now + " instead of " + before;
+        });
+        cluster.collectGarbage();
+        assertThat(cluster.rpc(asked, "cat?arg=" + cid)).isEqualTo(bytes);
+    }
+
+    @Test
+    void emptyingAndGarbageCollectionRemoveContentForGood() throws Exception {
+        Content emptied = add("name=emptied");
+        Content lost = add("name=lost");
+        unpin(emptied.cid());
+        unpin(lost.cid());
+        assertThat(asked.ctl("trash", "empty", "emptied").expectSuccess())
+                .contains(holder.name() + ": removed 1 pin, 1 with a copy");
+        assertThat(new String(cluster.rpc(holder, "pin/ls?type=recursive"), StandardCharsets.UTF_8))
+                .contains(lost.cid())
+                .doesNotContain(emptied.cid());
+
+        assertThat(holder.post("/ipfs/gc?local=true").status()).isEqualTo(200);
+        assertThat(cluster.holders(lost)).isEmpty();
+        assertThat(failure("trash", "restore", "lost")).contains("no copy is left");
+        assertThat(asked.delete("/trash").status()).isEqualTo(200);
+        assertThat(asked.post("/trash/restore?pin=lost").status()).isEqualTo(404);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aHolderThatWasDownDuringTheUnpinKeepsItsCopy() throws Exception {
+        Content content = add("name=missed");
+        holder.kill();
+        assertThat(asked.delete("/pins/" + content.cid()).status()).isEqualTo(200);
+        assertThat(asked.ctl("trash", "ls").expectSuccess())
+                .contains(content.cid(), "No response from " + holder.name());
+        assertThat(failure("trash", "empty", "nothing")).contains("no response from " + holder.name());
+
+        holder.start();
+        cluster.awaitHealthy();
+        awaitUnpinned(content.cid());
+        assertThat(asked.post("/trash/restore?pin=missed").body()).contains("from " + holder.name());
+        cluster.awaitReplicated(content);
+        assertThat(cluster.holders(content)).containsExactly(holder);
+    }
+}
