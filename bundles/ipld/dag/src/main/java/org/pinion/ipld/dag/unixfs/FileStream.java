@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import org.pinion.ipld.dag.PbLink;
+import org.pinion.ipld.multiformats.Cid;
 
 /** Reads a file leaf by leaf; holds one node for each level of the tree. */
 final class FileStream extends InputStream {
@@ -33,6 +34,7 @@ final class FileStream extends InputStream {
     private final Deque<Level> levels = new ArrayDeque<>();
     private byte[] current = NOTHING;
     private int at;
+    private int end;
     /** Bytes still to pass over before anything is read. */
     private long toSkip;
 
@@ -62,9 +64,7 @@ final class FileStream extends InputStream {
             throw new IOException("file is deeper than " + MAX_DEPTH + " levels at " + node.cid());
         }
         byte[] data = message.data();
-        current = data == null ? NOTHING : data;
-        at = (int) Math.min(toSkip, current.length);
-        toSkip -= at;
+        setContent(data == null ? NOTHING : data, 0, data == null ? 0 : data.length);
         if (!node.links().isEmpty()) {
             if (message.blockSizes().size() != node.links().size()) {
                 throw new IOException(
@@ -72,6 +72,27 @@ final class FileStream extends InputStream {
                                 + message.blockSizes().size() + " block sizes");
             }
             levels.push(new Level(node));
+        }
+    }
+
+    private void setContent(byte[] array, int offset, int length) {
+        int skipped = (int) Math.min(toSkip, length);
+        toSkip -= skipped;
+        current = array;
+        at = offset + skipped;
+        end = offset + length;
+    }
+
+    /** Most blocks are plain leaves, whose content is read in place; decoding one would copy it twice. */
+    private void enterChild(Cid cid, long size) throws IOException {
+        byte[] block = nodes.bytes(cid);
+        int offset = cid.codec() == Cid.DAG_PB ? LeafFrame.contentOffset(block, size) : -1;
+        if (offset >= 0) {
+            setContent(block, offset, (int) size);
+        } else {
+            NodeReader.Node child = NodeReader.decode(cid, block);
+            checkSize(child, size);
+            enter(child);
         }
     }
 
@@ -93,7 +114,7 @@ final class FileStream extends InputStream {
 
     /** Makes sure that there is something to read; false at the end of the file. */
     private boolean fill() throws IOException {
-        while (at >= current.length) {
+        while (at >= end) {
             Level level = levels.peek();
             if (level == null) {
                 return false;
@@ -108,9 +129,7 @@ final class FileStream extends InputStream {
                 toSkip -= size;
                 continue;
             }
-            NodeReader.Node child = nodes.node(level.links.get(index).cid());
-            checkSize(child, size);
-            enter(child);
+            enterChild(level.links.get(index).cid(), size);
         }
         return true;
     }
@@ -129,7 +148,7 @@ final class FileStream extends InputStream {
         if (!fill()) {
             return -1;
         }
-        int count = Math.min(length, current.length - at);
+        int count = Math.min(length, end - at);
         System.arraycopy(current, at, target, offset, count);
         at += count;
         return count;
@@ -139,7 +158,7 @@ final class FileStream extends InputStream {
     long writeTo(OutputStream out, long limit) throws IOException {
         long written = 0;
         while (written < limit && fill()) {
-            int count = (int) Math.min(limit - written, current.length - at);
+            int count = (int) Math.min(limit - written, end - at);
             out.write(current, at, count);
             at += count;
             written += count;
@@ -153,7 +172,7 @@ final class FileStream extends InputStream {
         if (count <= 0) {
             return 0;
         }
-        int here = (int) Math.min(count, current.length - at);
+        int here = (int) Math.min(count, end - at);
         at += here;
         toSkip = count - here;
         fill();
@@ -164,7 +183,7 @@ final class FileStream extends InputStream {
 
     @Override
     public int available() {
-        return current.length - at;
+        return end - at;
     }
 
     /** Nothing can be read afterwards. */
@@ -173,5 +192,6 @@ final class FileStream extends InputStream {
         levels.clear();
         current = NOTHING;
         at = 0;
+        end = 0;
     }
 }

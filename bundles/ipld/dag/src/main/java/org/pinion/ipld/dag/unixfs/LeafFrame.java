@@ -13,9 +13,11 @@
  */
 package org.pinion.ipld.dag.unixfs;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.chunk.Chunk;
 import org.pinion.ipld.dag.chunk.Frame;
 
@@ -70,6 +72,38 @@ final class LeafFrame implements Frame {
             throw new UncheckedIOException("the computed size of a leaf was wrong", e);
         }
         return array;
+    }
+
+    /**
+     * Finds the content in a block without copying it.
+     *
+     * @param length the bytes of content that the block's parent claims
+     * @return its offset, or -1 unless the block is a leaf in exactly this layout with that much content
+     */
+    static int contentOffset(byte[] block, long length) {
+        if (length <= 0 || length >= block.length || block.length > DagPb.MAX_NODE_BYTES) {
+            return -1;
+        }
+        int content = (int) length;
+        CodedInputStream in = CodedInputStream.newInstance(block);
+        try {
+            if (in.readRawByte() != DATA
+                    || in.readRawVarint64() != block.length - in.getTotalBytesRead()
+                    || in.readRawByte() != TYPE) {
+                return -1;
+            }
+            int type = in.readRawByte();
+            if ((type != UnixFsType.FILE.ordinal() && type != UnixFsType.RAW.ordinal())
+                    || in.readRawByte() != CONTENT
+                    || in.readRawVarint64() != content) {
+                return -1;
+            }
+            int offset = in.getTotalBytesRead();
+            in.skipRawBytes(content);
+            return in.readRawByte() == FILE_SIZE && in.readRawVarint64() == content && in.isAtEnd() ? offset : -1;
+        } catch (IOException truncated) {
+            return -1;
+        }
     }
 
     private static int messageBytes(int length) {

@@ -40,7 +40,10 @@ final class NodeReader {
     }
 
     Node node(Cid cid) throws IOException {
-        byte[] encoded = bytes(cid);
+        return decode(cid, bytes(cid));
+    }
+
+    static Node decode(Cid cid, byte[] encoded) throws IOException {
         if (cid.codec() == Cid.RAW) {
             UnixFsNode message = new UnixFsNode(
                     UnixFsType.FILE,
