@@ -222,6 +222,22 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         return http.upload(target, new TextUpload(pins), Runnable::run, ApiRecords::imported);
     }
 
+    /**
+     * Adds and updates cluster records from the lines of {@code GET /records/export}. Pinion only.
+     *
+     * @return the numbers of added, changed and unchanged records
+     */
+    public PinsetImport.Progress importRecords(InputStream records, boolean dryRun) {
+        try (Cursor<PinsetImport.Progress> response = http.upload(
+                "/records/import?dry-run=" + dryRun, new TextUpload(records), Runnable::run, ApiRecords::imported)) {
+            PinsetImport.Progress counts = response.next();
+            if (counts == null) {
+                throw new ApiException(0, "the response to the import of records is empty");
+            }
+            return counts;
+        }
+    }
+
     @Override
     public HistoryReport compactState(boolean dryRun, boolean force) {
         return http.one("POST", "/state/compact?dry-run=" + dryRun + "&force=" + force, NodeRecords::compacted);

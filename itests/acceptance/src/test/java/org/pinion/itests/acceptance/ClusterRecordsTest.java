@@ -79,6 +79,13 @@ class ClusterRecordsTest {
             write(b, "second");
             awaitRecord(a, "second");
             assertThat(a.ctl("records", "tables").expectSuccess()).containsPattern("notes +2 ");
+
+            b.ctl("state", "export", "--file", export.toString()).expectSuccess();
+            Path records = folder.resolve("pins.jsonl.records");
+            Files.writeString(records, Files.readString(records).replace("second", "third"));
+            assertThat(a.ctl("state", "import", "--with-records", export.toString())
+                            .err())
+                    .contains("cluster records added: 1, changed: 0, removed: 0, unchanged: 1");
         }
     }
 }

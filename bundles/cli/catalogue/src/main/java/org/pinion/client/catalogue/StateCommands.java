@@ -47,7 +47,8 @@ final class StateCommands {
                         """
                         Writes a snapshot of the pin set, one pin per line, in the format that ipfs-cluster-service \
                         state export writes on a stopped peer. The encoding has no effect. With --file, the file \
-                        appears only when it is complete.
+                        appears only when it is complete, and the cluster records, if there are any, are written to \
+                        FILE.records.
                         """,
                         List.of(Example.of("{} --file /tmp/pins.jsonl", "exports the pin set, one pin per line")),
                         List.of(Option.text("", "write to this file", "file", "f")),
@@ -70,7 +71,8 @@ final class StateCommands {
                         List.of(
                                 Option.flag("also remove pins that are not in the file", "replace"),
                                 Option.flag("count what would change, and change nothing", "dry-run"),
-                                Option.flag("skip lines that are not pins", "partial")),
+                                Option.flag("skip lines that are not pins", "partial"),
+                                Option.flag("also add and update the cluster records in FILE.records", "with-records")),
                         StateCommands::bringBack),
                 new Command<>(
                         "state compact",
@@ -132,6 +134,9 @@ final class StateCommands {
             } finally {
                 Files.deleteIfExists(part);
             }
+            if (call instanceof ClientRun run) {
+                ExportedRecords.export(run, name);
+            }
         } catch (NoSuchFileException e) {
             throw call.failed("creating output file", name + ": its folder is not there");
         }
@@ -149,6 +154,9 @@ final class StateCommands {
         PinsetImport.Wishes wishes =
                 new PinsetImport.Wishes(call.flag("replace"), call.flag("partial"), call.flag("dry-run"));
         String name = call.argument(0);
+        if (call instanceof ClientRun run && call.flag("with-records")) {
+            ExportedRecords.check(run, name);
+        }
         PinsetImport.Progress result = null;
         try (InputStream in = open(call, name);
                 Cursor<PinsetImport.Progress> all = call.pins().importState(in, wishes)) {
@@ -163,6 +171,14 @@ final class StateCommands {
             throw call.failed("importing state", "the response ended early; run the same import again to continue");
         }
         show(call, result, wishes.dryRun());
+        if (call instanceof ClientRun run) {
+            if (call.flag("with-records")) {
+                PinsetImport.Progress records = ExportedRecords.restore(run, name, wishes.dryRun());
+                ExportedRecords.note(run, "cluster records " + (wishes.dryRun() ? "would be " : "") + counts(records));
+            } else {
+                ExportedRecords.mention(run, name);
+            }
+        }
     }
 
     private static InputStream open(CommandRun call, String name) throws IOException {

@@ -1,0 +1,92 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Set;
+import org.pinion.client.ApiException;
+import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.records.RecordText;
+
+/** The file with the cluster records that accompanies a pin set exported from a running peer. */
+final class ExportedRecords {
+    /** The responses of a peer or a consensus without cluster records. */
+    private static final Set<Integer> UNSUPPORTED = Set.of(404, 405, 501);
+
+    private static final int FORBIDDEN = 403;
+
+    private ExportedRecords() {}
+
+    private static Path beside(String pins) {
+        return Path.of(pins + RecordText.FILE_SUFFIX);
+    }
+
+    /** Writes the file if there are records. An existing one is replaced in any case, so that it is never outdated. */
+    static void export(ClientRun call, String pins) throws IOException {
+        Path file = beside(pins);
+        try (InputStream in = call.client().request("GET", "/records/export")) {
+            byte[] first = in.readNBytes(1);
+            if (first.length > 0 || Files.exists(file)) {
+                DurableFiles.replacePrivately(file, out -> {
+                    out.write(first);
+                    in.transferTo(out);
+                });
+                note(call, "the cluster records are in " + file);
+            }
+        } catch (ApiException e) {
+            if (e.code() != FORBIDDEN && !UNSUPPORTED.contains(e.code())) {
+                throw e;
+            }
+            if (e.code() == FORBIDDEN || Files.exists(file)) {
+                note(call, "the cluster records were not exported to " + file + ": " + e.getMessage());
+            }
+        }
+    }
+
+    /** Fails unless the file exists and is valid. */
+    static void check(ClientRun call, String pins) throws IOException {
+        if (pins.isEmpty() || pins.equals("-")) {
+            throw call.wrong("reading the cluster records", "--with-records needs the name of a file");
+        }
+        restore(call, pins, true);
+    }
+
+    /** Imports the file, and returns how many records were added, changed and unchanged. */
+    static PinsetImport.Progress restore(ClientRun call, String pins, boolean dryRun) throws IOException {
+        try (InputStream in = Files.newInputStream(beside(pins))) {
+            return call.client().importRecords(in, dryRun);
+        } catch (NoSuchFileException e) {
+            throw call.failed(
+                    "reading the cluster records",
+                    "open " + beside(pins) + ": no such file or directory"
+                            + call.surroundings().where());
+        }
+    }
+
+    /** Points out a file that an import has left alone. */
+    static void mention(ClientRun call, String pins) {
+        if (!pins.isEmpty() && Files.exists(beside(pins))) {
+            note(call, "the cluster records in " + beside(pins) + " were not imported; --with-records does that");
+        }
+    }
+
+    static void note(ClientRun call, String text) {
+        call.surroundings().progress().println(text);
+    }
+}
