@@ -44,7 +44,8 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** The console in a real browser, on a running cluster of three. */
 class ConsoleTest {
-    private static final List<String> VIEWS = List.of("overview", "pins", "peers", "activity", "metrics", "system");
+    private static final List<String> VIEWS =
+            List.of("overview", "pins", "peers", "maintenance", "activity", "metrics", "system");
     private static final String PASSWORD = "s3same";
 
     @TempDir

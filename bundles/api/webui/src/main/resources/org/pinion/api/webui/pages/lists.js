@@ -20,8 +20,8 @@ const SEPARATOR = '\x1e';
 const INCOMPLETE = 'The list is incomplete: the connection to the peer broke.';
 
 /** Calls back with each item as it comes, and rejects unless the list is complete. */
-export async function eachItem(path, query, signal, call) {
-  const response = await send(path, {query, signal, headers: {'X-Stream-End': 'record'}});
+export async function eachItem(path, query, signal, call, method = 'GET') {
+  const response = await send(path, {method, query, signal, headers: {'X-Stream-End': 'record'}});
   let end = response.headers.has('X-Stream-End') ? null : {error: ''};
   try {
     await eachLine(response, (line) => {

@@ -19,6 +19,7 @@ import {openAdd} from './add.js';
 import {button, h, icon, show} from './dom.js';
 import {begin, watch} from './live.js';
 import {activity} from './activity.js';
+import {maintenance} from './maintenance.js';
 import {metrics} from './metrics.js';
 import {overview} from './overview.js';
 import {peers} from './peers.js';
@@ -26,9 +27,10 @@ import {pin} from './pin.js';
 import {pins} from './pins.js';
 import {system} from './system.js';
 
-const VIEWS = {overview, pins, peers, activity, metrics, system};
+const VIEWS = {overview, pins, peers, maintenance, activity, metrics, system};
 const TITLES = {
-  overview: 'Overview', pins: 'Pins', peers: 'Peers', activity: 'Activity', metrics: 'Metrics', system: 'System',
+  overview: 'Overview', pins: 'Pins', peers: 'Peers', maintenance: 'Maintenance',
+  activity: 'Activity', metrics: 'Metrics', system: 'System',
 };
 const THEME = 'pinion.theme';
 

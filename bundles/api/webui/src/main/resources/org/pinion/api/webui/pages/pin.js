@@ -112,7 +112,7 @@ export async function pin({root, signal, rest}) {
   };
 
   const remove = async () => {
-    if (await confirm('Unpin this?', `${current.name || cid} goes from every peer of the cluster. Its content stays until each peer collects garbage.`, 'Unpin')) {
+    if (await confirm('Unpin this?', `${current.name || cid} goes from every peer of the cluster. If the trash is on, Maintenance can restore it for a while.`, 'Unpin')) {
       try {
         await post(`pins/${cid}`, {method: 'DELETE'});
         say('Unpinned');
