@@ -18,10 +18,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -221,6 +223,44 @@ final class ContentCluster implements AutoCloseable {
         });
     }
 
+    /** Flips a bit of the content wherever the peer's packs and blobs have it, and returns the damaged files. */
+    static List<Path> flipBit(TestPeer peer, Content content, int offset) throws IOException {
+        String wanted = new String(content.bytes(), offset, 32, StandardCharsets.ISO_8859_1);
+        List<Path> damaged = new ArrayList<>();
+        try (Stream<Path> all = Files.walk(peer.folder())) {
+            for (Path file : all.filter(path -> path.toString().matches(".*(\\.blob|/packs/.+)"))
+                    .toList()) {
+                int at = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).indexOf(wanted);
+                if (at >= 0) {
+                    try (RandomAccessFile stored = new RandomAccessFile(file.toFile(), "rw")) {
+                        stored.seek(at);
+                        stored.write(content.bytes()[offset] ^ 1);
+                    }
+                    damaged.add(file);
+                }
+            }
+        }
+        return damaged;
+    }
+
+    /** Starts a scrub on a peer and waits for its end. Returns its status. */
+    JsonNode scrub(TestPeer peer) throws IOException, InterruptedException {
+        String before = scrubStatus(peer).path("finished").asText();
+        peer.ctl("scrub", "start", peer.id()).expectSuccess();
+        await("the scrub ends", () -> {
+            JsonNode status = scrubStatus(peer);
+            return status.path("state").asText().equals("idle")
+                            && !status.path("finished").asText().equals(before)
+                    ? ""
+                    : status.toString();
+        });
+        return scrubStatus(peer);
+    }
+
+    static JsonNode scrubStatus(TestPeer peer) throws IOException, InterruptedException {
+        return JSON.readTree(peer.get("/scrub?peer=" + peer.id()).body());
+    }
+
     /** Collects garbage at every peer. */
     void collectGarbage() throws IOException, InterruptedException {
         for (TestPeer peer : peers) {
@@ -236,6 +276,21 @@ final class ContentCluster implements AutoCloseable {
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray()).body();
+    }
+
+    /** Stores a block without pinning it, and returns the response. */
+    String putBlock(TestPeer peer, byte[] block) throws IOException, InterruptedException {
+        String head = "--part\r\nContent-Disposition: form-data; name=\"file\"; filename=\"block\"\r\n\r\n";
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + rpcPorts.get(peer) + "/api/v0/block/put"))
+                .timeout(Duration.ofSeconds(30))
+                .header("Content-Type", "multipart/form-data; boundary=part")
+                .POST(HttpRequest.BodyPublishers.concat(
+                        HttpRequest.BodyPublishers.ofString(head),
+                        HttpRequest.BodyPublishers.ofByteArray(block),
+                        HttpRequest.BodyPublishers.ofString("\r\n--part--\r\n")))
+                .build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
     void await(String what, Await.Condition condition) {

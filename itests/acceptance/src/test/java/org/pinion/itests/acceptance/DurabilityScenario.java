@@ -17,12 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +32,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
@@ -56,6 +52,7 @@ final class DurabilityScenario implements AutoCloseable {
 
     private final List<String> history = new ArrayList<>();
     private final ScheduledExecutorService collector = Executors.newSingleThreadScheduledExecutor();
+    private volatile boolean collecting = true;
     private List<Content> exported = List.of();
 
     private interface Step {
@@ -71,6 +68,9 @@ final class DurabilityScenario implements AutoCloseable {
     }
 
     private void collectSomewhere() {
+        if (!collecting) {
+            return;
+        }
         List<TestPeer> peers = cluster.peers();
         try {
             cluster.rpc(peers.get(ThreadLocalRandom.current().nextInt(peers.size())), "repo/gc");
@@ -94,6 +94,10 @@ final class DurabilityScenario implements AutoCloseable {
                 Map.entry("kill a peer", this::kill),
                 Map.entry("kill the holders of a push", this::killHoldersOfPush),
                 Map.entry("replace a peer", this::replacePeer),
+                Map.entry("drain two peers and kill one", this::drainAndKill),
+                Map.entry("rebalance and kill a peer", this::rebalanceAndKill),
+                Map.entry("scrub a damaged copy", this::scrub),
+                Map.entry("collect garbage at the watermark", this::fillWithGarbage),
                 Map.entry("corrupt a copy", this::corrupt)));
         Collections.shuffle(steps, random);
         for (Map.Entry<String, Step> step : steps) {
@@ -256,9 +260,9 @@ final class DurabilityScenario implements AutoCloseable {
         Content content = anyWith(count -> count >= 2, 2);
         TestPeer victim = any(allocatedPeers(ContentCluster.allocations(cluster.peer(0), content)));
         victim.stop();
-        assertThat(flipBit(victim.folder(), Arrays.copyOfRange(content.bytes(), 1000, 1032)))
+        assertThat(ContentCluster.flipBit(victim, content, 1000))
                 .as("files damaged")
-                .isPositive();
+                .isNotEmpty();
         victim.start();
         copies.merge(content, -1, Integer::sum);
         if (!cluster.hasCopy(victim, content)
@@ -269,23 +273,80 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    /** Flips a bit wherever the store has these bytes; returns in how many files. */
-    private static int flipBit(Path folder, byte[] bytes) throws IOException {
-        String wanted = new String(bytes, StandardCharsets.ISO_8859_1);
-        int damaged = 0;
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path file : all.filter(path -> path.toString().matches(".*(\\.blob|/packs/.+)"))
-                    .toList()) {
-                byte[] stored = Files.readAllBytes(file);
-                int at = new String(stored, StandardCharsets.ISO_8859_1).indexOf(wanted);
-                if (at >= 0) {
-                    stored[at] ^= 1;
-                    Files.write(file, stored);
-                    damaged++;
-                }
-            }
+    /** Drains the holder of a last copy and another peer at once. The victim is a source, a target or the controller. */
+    private void drainAndKill() throws Exception {
+        Content content = anyWith(count -> count == 1, 1);
+        TestPeer holder = allocatedPeers(ContentCluster.allocations(cluster.peer(0), content))
+                .get(0);
+        List<TestPeer> leaving = List.of(
+                holder,
+                any(cluster.peers().stream()
+                        .filter(peer -> !peer.equals(holder))
+                        .toList()));
+        TestPeer through = any(cluster.peers());
+        leaving.forEach(peer -> through.ctl("peers", "drain", peer.name()).expectSuccess());
+        killAnyPeer();
+        for (TestPeer peer : leaving) {
+            assertThat(through.ctl("peers", "drain", "--wait", peer.id()).expectSuccess())
+                    .contains("safe to remove");
         }
-        return damaged;
+        for (Content each : contents) {
+            List<TestPeer> others = cluster.holders(each);
+            others.removeAll(leaving);
+            assertThat(others).as(cluster::logs).hasSizeGreaterThanOrEqualTo(required(each));
+        }
+        leaving.forEach(peer -> through.ctl("peers", "resume", peer.id()).expectSuccess());
+    }
+
+    private void rebalanceAndKill() {
+        TestPeer through = any(cluster.peers());
+        through.ctl("rebalance").expectSuccess();
+        killAnyPeer();
+        cluster.await("the rebalance ends", () -> {
+            String status = through.get("/rebalance").body();
+            return status.matches("(?s).*\"state\":\"(done|incomplete)\".*") ? "" : status;
+        });
+    }
+
+    private void killAnyPeer() {
+        TestPeer victim = any(cluster.peers());
+        victim.kill();
+        victim.start();
+        cluster.awaitHealthy();
+    }
+
+    /** The damage is in a block that nobody reads, so only the scrub can find it. */
+    private void scrub() throws Exception {
+        TestPeer victim = any(cluster.peers());
+        Content content = cluster.add(victim, random, 10_000_000, 2, victim);
+        contents.add(content);
+        copies.put(content, 2);
+        cluster.awaitReplicated(content);
+        assertThat(ContentCluster.flipBit(victim, content, 9_500_000)).isNotEmpty();
+        cluster.scrub(victim);
+        cluster.await("the damage is repaired", () -> {
+            JsonNode status = ContentCluster.scrubStatus(victim);
+            return status.path("repaired").asInt() == 1 ? "" : status.toString();
+        });
+    }
+
+    /** Puts more unpinned blocks into a store than it can hold. */
+    private void fillWithGarbage() throws Exception {
+        TestPeer peer = any(cluster.peers());
+        byte[] block = new byte[1_000_000];
+        collecting = false;
+        try {
+            for (long written = 0; written < DurabilityTest.STORAGE_BYTES; written += block.length) {
+                random.nextBytes(block);
+                assertThat(cluster.putBlock(peer, block)).contains("\"Key\"");
+            }
+            cluster.await("garbage was collected without an operator", () -> {
+                String status = peer.get("/gc/status").body();
+                return status.matches("(?s).*\"trigger\":\"(watermark|full)\".*") ? "" : status;
+            });
+        } finally {
+            collecting = true;
+        }
     }
 
     private void importOldExport() {

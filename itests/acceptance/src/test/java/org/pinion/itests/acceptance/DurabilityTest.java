@@ -13,6 +13,7 @@
  */
 package org.pinion.itests.acceptance;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -26,10 +27,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Extended
 class DurabilityTest {
+    static final long STORAGE_BYTES = 150_000_000;
+
     private static final boolean LONG = Boolean.getBoolean("pinion.long");
 
     @TempDir
     Path folder;
+
+    private static void configure(ObjectNode json) {
+        json.withObject("/cluster").put("disable_repinning", false);
+        json.withObject("/maintenance/repair").put("grace_period", "0s");
+        json.withObject("/ipfs_connector/embedded").put("storage_max", STORAGE_BYTES / 1_000_000 + "MB");
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
@@ -38,8 +47,7 @@ class DurabilityTest {
         long seconds = Long.getLong("pinion.durability.seconds", LONG ? 900 : 0);
         System.out.println("durability under " + consensus + ", -Dpinion.seed=" + seed);
         boolean raft = consensus.equals("raft");
-        try (ContentCluster cluster = new ContentCluster(
-                        5, raft, folder, json -> json.withObject("/cluster").put("disable_repinning", false));
+        try (ContentCluster cluster = new ContentCluster(5, raft, folder, DurabilityTest::configure);
                 DurabilityScenario scenario = new DurabilityScenario(cluster.start(), raft, new Random(seed), folder)) {
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
             do {

@@ -1,0 +1,158 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Five peers of uneven sizes go through the runbooks of docs/operate/self-healing.md, and every byte is read back. */
+@Extended
+class SelfHealingTest {
+    private static final String PAGE = "operate/self-healing.md";
+    private static final List<Integer> MEGABYTES = List.of(100, 150, 200, 100, 150, 300, 200);
+    private static final int COPIES = 2;
+
+    private final Random random = new Random(41);
+    private final List<Content> contents = new ArrayList<>();
+    private int created;
+
+    @TempDir
+    Path folder;
+
+    private void configure(ObjectNode json) {
+        json.withObject("/cluster").put("disable_repinning", false);
+        json.withObject("/maintenance/repair").put("grace_period", "2s");
+        json.withObject("/maintenance/trash").put("retention", "24h");
+        json.withObject("/ipfs_connector/embedded").put("storage_max", MEGABYTES.get(created++) + "MB");
+    }
+
+    @Test
+    void anOperatorOnlyAddsAndRemovesMachines() throws Exception {
+        try (ContentCluster cluster = new ContentCluster(5, false, folder, this::configure).start()) {
+            for (int i = 0; i < 24; i++) {
+                contents.add(cluster.add(cluster.peer(i % 5), random, 300_000 + random.nextInt(900_000), COPIES));
+            }
+            contents.forEach(cluster::awaitReplicated);
+
+            losePeer(cluster);
+            addTwoPeersAndRebalance(cluster);
+            drainPeer(cluster);
+            corruptPackAndScrub(cluster);
+            unpinAndRestore(cluster);
+
+            cluster.collectGarbage();
+            for (Content content : contents) {
+                assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
+            }
+        }
+    }
+
+    private void losePeer(ContentCluster cluster) throws Exception {
+        TestPeer lost = cluster.holders(contents.get(0)).stream()
+                .filter(peer -> !peer.equals(cluster.peer(0)))
+                .findFirst()
+                .orElseThrow();
+        lost.kill();
+        cluster.discard(lost);
+        contents.forEach(cluster::awaitReplicated);
+        assertThat(run("A peer is lost", cluster, lost).get(1)).contains("safe to remove");
+    }
+
+    private void addTwoPeersAndRebalance(ContentCluster cluster) throws Exception {
+        TestPeer large = cluster.join();
+        TestPeer small = cluster.join();
+        run("Fill a new peer", cluster, large);
+        contents.forEach(cluster::awaitReplicated);
+
+        assertThat(pinnedBytes(small)).isPositive().isLessThan(pinnedBytes(large));
+        assertThat(new ObjectMapper()
+                        .readTree(small.get("/rebalance/plan").body())
+                        .path("moves")
+                        .asInt(-1))
+                .as("moves of a second rebalance")
+                .isZero();
+    }
+
+    private long pinnedBytes(TestPeer peer) throws Exception {
+        long bytes = 0;
+        for (Content content : contents) {
+            bytes += ContentCluster.status(peer, content).equals("pinned") ? content.bytes().length : 0;
+        }
+        return bytes;
+    }
+
+    private void drainPeer(ContentCluster cluster) throws Exception {
+        TestPeer leaving = cluster.peer(1);
+        assertThat(pinnedBytes(leaving)).isPositive();
+        assertThat(run("Take a peer out", cluster, leaving).get(0)).contains("safe to remove");
+        leaving.kill();
+        cluster.discard(leaving);
+        for (Content content : contents) {
+            assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
+        }
+    }
+
+    private void corruptPackAndScrub(ContentCluster cluster) throws Exception {
+        TestPeer victim = cluster.peer(1);
+        Content large = cluster.add(victim, random, 12_000_000, COPIES, victim);
+        contents.add(large);
+        cluster.awaitReplicated(large);
+        assertThat(ContentCluster.flipBit(victim, large, 11_000_000))
+                .anyMatch(file -> file.toString().contains("/packs/"));
+
+        run("Check the disks", cluster, victim);
+
+        cluster.await("the scrub has repaired the block", () -> {
+            JsonNode status = ContentCluster.scrubStatus(victim);
+            return status.path("repaired").asInt() == 1 ? "" : status.toString();
+        });
+        assertThat(cluster.hasCopy(victim, large)).isTrue();
+    }
+
+    private void unpinAndRestore(ContentCluster cluster) throws Exception {
+        Content content = contents.get(0);
+        TestPeer first = cluster.peer(0);
+        JsonNode before = ContentCluster.pin(first, content);
+        first.ctl("pin", "rm", content.cid()).expectSuccess();
+        cluster.await("the pin is in the trash", () -> {
+            String trash = first.get("/trash").body();
+            return new ObjectMapper().readTree(trash).at("/pins/0/holders").size() == COPIES ? "" : trash;
+        });
+
+        assertThat(run("Undo an unpin", cluster, first).get(0)).contains(content.cid());
+
+        cluster.awaitReplicated(content);
+        JsonNode after = ContentCluster.pin(first, content);
+        for (String field : List.of("name", "replication_factor_min", "replication_factor_max", "timestamp")) {
+            assertThat(after.get(field)).isEqualTo(before.get(field));
+        }
+    }
+
+    private List<String> run(String heading, ContentCluster cluster, TestPeer subject) {
+        return new Runbook(List.of(cluster.peer(0), subject))
+                .with("CID", contents.get(0).cid())
+                .run(PAGE, heading);
+    }
+}
