@@ -30,9 +30,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +44,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -47,6 +52,8 @@ import org.pinion.itests.testkit.TestPeer;
 class RestApiPageTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = ROOT.resolve("docs/reference/rest-api.md");
+    private static final Path MAINTENANCE_PAGE = ROOT.resolve("docs/reference/maintenance.md");
+    private static final String TABLE_HEAD = "| endpoint | command | description |\n|---|---|---|\n";
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```http\n(.*?)→ ([0-9]{3})\n(.*?)```");
     private static final String USER = "Basic bWU6c2VjcmV0";
     private static final HttpClient CLIENT =
@@ -79,32 +86,82 @@ class RestApiPageTest {
         return path.replaceAll("\\{[a-z]+}", "{}");
     }
 
-    private static Set<String> served() throws Exception {
+    private static JsonNode get(String path) throws Exception {
         HttpResponse<String> answer = CLIENT.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.apiPort() + "/openapi.json"))
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.apiPort() + path))
                         .header("Authorization", USER)
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        JsonNode paths = new ObjectMapper().readTree(answer.body()).get("paths");
-        Set<String> served = new TreeSet<>();
-        paths.properties()
-                .forEach(path -> path.getValue()
-                        .fieldNames()
-                        .forEachRemaining(
-                                method -> served.add(method.toUpperCase(Locale.ROOT) + " " + form(path.getKey()))));
+        return new ObjectMapper().readTree(answer.body());
+    }
+
+    /** The summaries of the served routes, by method and path, in the order of the paths. */
+    private static Map<String, String> served() throws Exception {
+        Map<String, String> served = new TreeMap<>(Comparator.comparing((String route) -> route.split(" ", 2)[1])
+                .thenComparing(Comparator.naturalOrder()));
+        for (Map.Entry<String, JsonNode> path :
+                get("/openapi.json").get("paths").properties()) {
+            for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
+                served.put(
+                        method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
+                        method.getValue().path("summary").asText());
+            }
+        }
         return served;
+    }
+
+    private static boolean isBuiltIn(String route) {
+        return page.contains("\n| `" + route + "` |");
+    }
+
+    /** {@code -Dpinion.pages.write=true} rewrites the table. */
+    @Test
+    void theMaintenancePageListsAllOtherEndpointsWithTheirCommands() throws Exception {
+        String listed = Files.readString(MAINTENANCE_PAGE);
+        if (Boolean.getBoolean("pinion.pages.write")) {
+            Await.until(
+                    "the last bundle has started",
+                    Duration.ofSeconds(30),
+                    () -> served().containsKey("GET /failed") ? "" : "not yet",
+                    peer::log);
+            Files.writeString(MAINTENANCE_PAGE, maintenancePage(listed));
+        }
+        Await.until(
+                "the page lists what the peer serves; ./pinion pages rewrites it",
+                Duration.ofSeconds(30),
+                () -> Files.readString(MAINTENANCE_PAGE).equals(maintenancePage(listed)) ? "" : maintenancePage(listed),
+                peer::log);
+    }
+
+    private static String maintenancePage(String current) throws Exception {
+        Map<String, String> commands = new HashMap<>();
+        for (JsonNode command : get("/commands")) {
+            StringBuilder usage = new StringBuilder(command.path("words").asText());
+            command.path("arguments")
+                    .forEach(name -> usage.append(' ').append(name.asText().toUpperCase(Locale.ROOT)));
+            commands.put(
+                    command.path("method").asText() + " " + command.path("path").asText(), "`" + usage + "`");
+        }
+        StringBuilder text = new StringBuilder(current.substring(0, current.indexOf(TABLE_HEAD)) + TABLE_HEAD);
+        served().forEach((route, summary) -> {
+            if (!isBuiltIn(route)) {
+                text.append("| `%s` | %s | %s |\n".formatted(route, commands.getOrDefault(route, ""), summary));
+            }
+        });
+        return text.toString();
     }
 
     @Test
     void everyEndpointHasAnExampleAndEveryExampleIsTrue() throws Exception {
-        Set<String> without = served();
+        Set<String> without = new TreeSet<>(served().keySet());
+        without.removeIf(route -> !isBuiltIn(route));
         Matcher example = EXAMPLE.matcher(page);
         int examples = 0;
         while (example.find()) {
             examples++;
             String request = example.group(1);
             String line = request.lines().findFirst().orElseThrow();
-            without.removeIf(route -> matches(route, line));
+            without.removeIf(route -> matches(form(route), line));
             run(
                     request,
                     Integer.parseInt(example.group(2)),
