@@ -60,8 +60,8 @@ class ClocksTest {
             System.out.println("skipped what needs a wrong clock: no libfaketime (Debian: libfaketime)");
         }
         assumeTrue(library.isPresent());
-        try (TestCluster cluster =
-                TestCluster.of(3, folder, json -> json.withObject("/maintenance/repair").put("grace_period", "0s"))) {
+        try (TestCluster cluster = TestCluster.of(
+                3, folder, json -> json.withObject("/maintenance/repair").put("grace_period", "0s"))) {
             TestPeer here = cluster.peer(0);
             TestPeer ahead = cluster.peer(2)
                     .with("LD_PRELOAD", library.get().toString())

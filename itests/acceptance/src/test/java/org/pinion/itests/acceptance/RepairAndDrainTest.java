@@ -38,7 +38,10 @@ class RepairAndDrainTest {
             cluster.awaitReplicated(content);
             assertThat(first.ctl("peers", "drain", "nobody").exitCode()).isNotZero();
 
-            assertThat(first.ctl("peers", "drain", "--wait", drained.id()).expectSuccess().strip()).endsWith("safe to remove");
+            assertThat(first.ctl("peers", "drain", "--wait", drained.id())
+                            .expectSuccess()
+                            .strip())
+                    .endsWith("safe to remove");
             assertThat(cluster.holders(content)).contains(first, lost);
             assertThat(lost.ctl("peers", "states").expectSuccess()).contains("draining", "safe to remove");
             lost.ctl("peers", "resume", drained.id()).expectSuccess();

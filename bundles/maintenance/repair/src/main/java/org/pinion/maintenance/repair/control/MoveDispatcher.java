@@ -92,8 +92,8 @@ final class MoveDispatcher {
     /** A peer that is not the controlling one only runs the drains that it alone knows of. */
     private @Nullable PinNeed need(Pin pin, Map<PeerId, CopyState> reported) {
         ClusterSnapshot now = cluster.get();
-        boolean mine = now.isControlledBy(parts.self)
-                || pin.allocations().stream().anyMatch(drains::isControlled);
+        boolean mine =
+                now.isControlledBy(parts.self) || pin.allocations().stream().anyMatch(drains::isControlled);
         return mine ? PinNeed.of(pin, now, moves.view(), reported) : null;
     }
 
