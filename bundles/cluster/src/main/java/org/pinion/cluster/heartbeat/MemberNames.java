@@ -33,6 +33,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 
 /** The members and their names, taken from their pings. Any thread. */
@@ -44,6 +45,7 @@ final class MemberNames implements PeerNames, AlertListener {
     private final Part<Monitor> monitor;
     private final Part<Consensus> consensus;
     private final Part<ClusterConfig> config;
+    private final Part<ReplicaController> controller;
     private final ClusterBoundary boundary;
 
     /** The names of peers whose pings have stopped, the oldest first; the monitor forgets those peers. */
@@ -55,6 +57,7 @@ final class MemberNames implements PeerNames, AlertListener {
         monitor = peer.part(Monitor.class);
         consensus = peer.part(Consensus.class);
         config = peer.part(ClusterConfig.class);
+        controller = peer.part(ReplicaController.class);
         boundary = new ClusterBoundary(peer);
     }
 
@@ -73,6 +76,14 @@ final class MemberNames implements PeerNames, AlertListener {
 
     @Override
     public List<PeerId> members() {
+        // Otherwise every command that needs all members would fail from the day that a drained peer is switched off.
+        ReplicaController states = controller.now();
+        return known().stream()
+                .filter(peer -> states == null || isAlive(peer) || !states.isLeaving(peer))
+                .toList();
+    }
+
+    private List<PeerId> known() {
         Set<PeerId> all = new TreeSet<>(Comparator.comparing(PeerId::toString));
         synchronized (stopped) {
             all.addAll(stopped.keySet());
@@ -126,7 +137,7 @@ final class MemberNames implements PeerNames, AlertListener {
 
     private PeerId named(String name) {
         List<PeerId> found =
-                members().stream().filter(peer -> name(peer).equals(name)).toList();
+                known().stream().filter(peer -> name(peer).equals(name)).toList();
         if (found.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,

@@ -34,8 +34,15 @@ class ComponentSelectionTest {
     Path dir;
 
     @Test
+    void aMaintenanceSectionRunsWithItsDefaultsIfTheFileLacksIt() {
+        assertThat(PeerDir.fresh(dir).active().get("org.pinion.maintenance.scrub").properties())
+                .containsEntry("automatic", false);
+    }
+
+    @Test
     void aNewFileSwitchesItsSectionsOn() {
         assertThat(PeerDir.fresh(dir).active().keySet())
+                .filteredOn(pid -> !pid.startsWith("org.pinion.maintenance."))
                 .containsExactlyInAnyOrder(
                         "org.pinion.consensus.crdt",
                         "org.pinion.datastore.rocksdb",
@@ -137,6 +144,7 @@ class ComponentSelectionTest {
         Map<String, ActiveSection> active = peer.active();
 
         assertThat(active.keySet())
+                .filteredOn(pid -> !pid.startsWith("org.pinion.maintenance."))
                 .containsExactlyInAnyOrder(
                         "org.pinion.consensus.crdt",
                         "org.pinion.datastore.rocksdb",

@@ -21,7 +21,10 @@ import org.pinion.spi.ClusterException;
 /** The members of the cluster with the names that operators gave them. Any thread; never asks the network. */
 @ProviderType
 public interface PeerNames {
-    /** This peer, the members that the consensus lists, and those that have stopped pinging since this peer started; sorted. */
+    /**
+     * This peer, the members that the consensus lists, and those that have stopped pinging since this peer started; sorted.
+     * A peer that is offline and draining or retired is left out.
+     */
     List<PeerId> members();
 
     /** Whether a peer is this one, or its latest ping is still valid. */

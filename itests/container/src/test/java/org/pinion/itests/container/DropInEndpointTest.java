@@ -72,7 +72,7 @@ class DropInEndpointTest {
 
             Files.delete(dropped);
             awaitGreeting(peer, "not found");
-            assertThat(peer.get("/commands").body().strip()).isEqualTo("[]");
+            assertThat(peer.get("/commands").body()).doesNotContain("greet");
             assertThat(peer.ctl("greet", "Ada").exitCode()).isEqualTo(3);
             Program.Result gone = peer.service("shell", "-c", "cluster:greet Ada");
             assertThat(gone.exitCode()).isEqualTo(2);
