@@ -234,7 +234,9 @@ class JarSchemasTest {
 
         assertThat(loaded.faults()).isEmpty();
         assertThat(selection.active().keySet())
-                .containsExactlyInAnyOrderElementsOf(peer.active().keySet().stream().filter(pid -> !pid.startsWith("org.pinion.maintenance.")).toList());
+                .containsExactlyInAnyOrderElementsOf(peer.active().keySet().stream()
+                        .filter(pid -> !pid.startsWith("org.pinion.maintenance."))
+                        .toList());
         assertThat(selection.store().orElseThrow().folder()).isEqualTo(dir.resolve("pinion/data"));
         assertThat(selection.active().values())
                 .noneMatch(section -> section.properties().toString().contains("hunter2"));

@@ -35,7 +35,10 @@ class ComponentSelectionTest {
 
     @Test
     void aMaintenanceSectionRunsWithItsDefaultsIfTheFileLacksIt() {
-        assertThat(PeerDir.fresh(dir).active().get("org.pinion.maintenance.scrub").properties())
+        assertThat(PeerDir.fresh(dir)
+                        .active()
+                        .get("org.pinion.maintenance.scrub")
+                        .properties())
                 .containsEntry("automatic", false);
     }
 

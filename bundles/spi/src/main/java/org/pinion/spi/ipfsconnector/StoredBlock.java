@@ -15,34 +15,27 @@ package org.pinion.spi.ipfsconnector;
 
 import org.jspecify.annotations.Nullable;
 
-/** The result of {@link IpfsScrub#readStored}. */
-public final class StoredBlock {
+/**
+ * The result of {@link IpfsScrub#readStored}.
+ *
+ * @param data the bytes of an intact block, otherwise null; not copied
+ * @param isMissing whether this is {@link #MISSING}
+ */
+public record StoredBlock(byte @Nullable [] data, boolean isMissing) {
     /** The node has stored the block, but its bytes are unreadable or do not match its hash. */
     public static final StoredBlock CORRUPT = new StoredBlock(null, false);
 
     /** The node does not have the block. That is damage only while a pin needs it. */
     public static final StoredBlock MISSING = new StoredBlock(null, true);
 
-    private final byte @Nullable [] data;
-    private final boolean missing;
-
-    private StoredBlock(byte @Nullable [] data, boolean missing) {
+    /** Not a compact constructor, in which the null checker would miss the annotation of the array. */
+    public StoredBlock(byte @Nullable [] data, boolean isMissing) {
         this.data = data;
-        this.missing = missing;
+        this.isMissing = isMissing;
     }
 
     /** A block that matches its hash. The array is not copied, and must not be changed. */
     public static StoredBlock intact(byte[] data) {
         return new StoredBlock(data, false);
-    }
-
-    /** The bytes of an intact block, otherwise null. */
-    public byte @Nullable [] data() {
-        return data;
-    }
-
-    /** Whether this is {@link #MISSING}. */
-    public boolean isMissing() {
-        return missing;
     }
 }

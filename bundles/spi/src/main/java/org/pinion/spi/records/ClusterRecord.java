@@ -19,13 +19,15 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One record of {@link ClusterRecords}. Immutable. */
-public final class ClusterRecord {
+/**
+ * One record of {@link ClusterRecords}. Immutable.
+ *
+ * @param table the name of its table
+ * @param key its key within the table
+ * @param value its value, which is copied
+ */
+public record ClusterRecord(String table, String key, byte[] value) {
     private static final Pattern TABLE = Pattern.compile("[a-z0-9-]{1," + ClusterRecords.MAX_TABLE_LENGTH + "}");
-
-    private final String table;
-    private final String key;
-    private final byte[] value;
 
     /**
      * Copies the value.
@@ -68,17 +70,8 @@ public final class ClusterRecord {
         }
     }
 
-    /** The name of its table. */
-    public String table() {
-        return table;
-    }
-
-    /** Its key within the table. */
-    public String key() {
-        return key;
-    }
-
     /** A copy of its value. */
+    @Override
     public byte[] value() {
         return value.clone();
     }

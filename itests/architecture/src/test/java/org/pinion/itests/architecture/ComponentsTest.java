@@ -143,7 +143,9 @@ class ComponentsTest {
     void aConfiguredComponentIsNamedByItsBundle(Component component) {
         String pid = component.xml().getAttribute("configuration-pid");
         if ("require".equals(component.xml().getAttribute("configuration-policy"))) {
-            assertThat(pid).isEqualTo(component.row().rootPackage());
+            // Without that attribute, the PID is the name of the component.
+            assertThat(pid.isEmpty() ? component.xml().getAttribute("name") : pid)
+                    .isEqualTo(component.row().rootPackage());
         }
     }
 

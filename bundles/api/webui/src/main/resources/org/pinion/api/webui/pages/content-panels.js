@@ -23,7 +23,10 @@ import {ago, bytes, count, moment, plainly, short} from './text.js';
 const MAX_ROWS = 200;
 const SCRUB = {idle: 'good', running: 'busy', paused: 'warn', unknown: 'bad'};
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement[]}
+ */
 export function failedTab(signal) {
   return [panel('Failed pins', signal, async (action) => {
     const rows = await list('failed', {limit: MAX_ROWS}, signal);
@@ -48,7 +51,10 @@ export function failedTab(signal) {
   })];
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement[]}
+ */
 export function scrubTab(signal) {
   return [
     panel('Scrub', signal, async (action) => [
@@ -78,7 +84,10 @@ export function scrubTab(signal) {
   ];
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement[]}
+ */
 export function trashTab(signal) {
   return [panel('Trash', signal, async (action) => {
     const {pins, more, peers} = await get('trash', {limit: MAX_ROWS}, signal);

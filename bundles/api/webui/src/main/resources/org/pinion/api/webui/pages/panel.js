@@ -59,7 +59,10 @@ export function panel(title, signal, draw) {
   return h('section', {class: 'card panel', 'aria-label': title}, h('header', null, h('h2', null, title)), problem, body);
 }
 
-/** @param {unknown} error */
+/**
+ * @param {unknown} error
+ * @returns {Child[]}
+ */
 function unlessAbsent(error) {
   if (error instanceof ApiError && error.status === 404) {
     return [note('The bundle for this is not running on this peer.')];
@@ -102,22 +105,32 @@ export function table(rows, columns, empty) {
 /**
  * @param {string} state
  * @param {Record<string, string>} kinds good, busy, warn or bad by state; any other state is idle
+ * @returns {HTMLElement}
  */
 export function badge(state, kinds) {
   return h('span', {class: 'badge', 'data-kind': kinds[state] ?? 'idle'}, state.replaceAll('_', ' '));
 }
 
-/** @param {string | undefined} text */
+/**
+ * @param {string | undefined} text
+ * @returns {HTMLElement | false}
+ */
 export function note(text) {
   return Boolean(text) && h('p', {class: 'quiet note'}, text);
 }
 
-/** @param {...Child} children */
+/**
+ * @param {...Child} children
+ * @returns {HTMLElement}
+ */
 export function actions(...children) {
   return h('div', {class: 'actions'}, children);
 }
 
-/** @param {{cid: string, name?: string}} pin */
+/**
+ * @param {{cid: string, name?: string}} pin
+ * @returns {HTMLElement}
+ */
 export function pinLink({cid, name}) {
   return h('a', {href: `#/pins/${encodeURIComponent(cid)}`, title: cid}, name || short(cid));
 }
@@ -125,6 +138,7 @@ export function pinLink({cid, name}) {
 /**
  * @param {number} percent
  * @param {string} label for screen readers
+ * @returns {HTMLElement}
  */
 export function meter(percent, label) {
   return h('span', {class: 'fill'}, h('progress', {max: 100, value: percent, 'aria-label': label}), `${Math.round(percent)}%`);

@@ -24,7 +24,10 @@ const MAX_ROWS = 100;
 const CONTROLLER = {idle: 'good', working: 'busy', paused: 'warn', held: 'warn'};
 const PEER = {active: 'good', draining: 'busy', offline: 'bad'};
 
-/** @param {{name: string, message: string, pins_total?: number, pins_left?: number, safe_to_remove: boolean, state: string}} peer */
+/**
+ * @param {{name: string, message: string, pins_total?: number, pins_left?: number, safe_to_remove: boolean, state: string}} peer
+ * @returns {(HTMLElement | false)[] | false}
+ */
 function progress(peer) {
   return peer.state !== 'active' && [
     !peer.safe_to_remove && peer.pins_total > 0 && meter(100 - 100 * peer.pins_left / peer.pins_total, `Drain of ${peer.name}`),
@@ -35,6 +38,7 @@ function progress(peer) {
 /**
  * @param {{peer: string, name: string, state: string, online: boolean}} peer
  * @param {import('./panel.js').Action} action
+ * @returns {HTMLElement}
  */
 function stateActions({peer, name, state, online}, action) {
   const call = (verb, warning) => ({method: 'POST', path: `repair/peers/${encodeURIComponent(peer)}/${verb}`, warning});
@@ -44,7 +48,10 @@ function stateActions({peer, name, state, online}, action) {
       state !== 'active' && action('Resume', call('resume')));
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement[]}
+ */
 export function repairTab(signal) {
   return [
     panel('Repair', signal, async (action) => {
@@ -76,7 +83,10 @@ export function repairTab(signal) {
   ];
 }
 
-/** @param {{require: string[], exclude: string[], spread: string}} rules */
+/**
+ * @param {{require: string[], exclude: string[], spread: string}} rules
+ * @returns {string}
+ */
 function describe({require, exclude, spread}) {
   return [
     require.length > 0 && `require ${require.join(', ')}`, exclude.length > 0 && `exclude ${exclude.join(', ')}`, spread && `spread over ${spread}`,
@@ -88,6 +98,7 @@ function describe({require, exclude, spread}) {
  * @param {string} title
  * @param {import('./panel.js').Child[]} controls
  * @param {() => Promise<import('./panel.js').Child[]>} answer
+ * @returns {HTMLElement}
  */
 function question(title, controls, answer) {
   const result = h('div', {class: 'panel-body', 'aria-live': 'polite'});
@@ -98,7 +109,10 @@ function question(title, controls, answer) {
       }}, controls), result);
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement[]}
+ */
 export function placementTab(signal) {
   const cid = h('input', {required: true, placeholder: 'CID', 'aria-label': 'CID to explain', spellcheck: 'false'});
   return [

@@ -23,12 +23,18 @@ import {ago, bytes, count, plural} from './text.js';
 const REBALANCE = {running: 'busy', held: 'warn', done: 'good', incomplete: 'warn'};
 const GC = {idle: 'good', collecting: 'busy', above_watermark: 'warn', blocked: 'bad', unreachable: 'bad'};
 
-/** @param {number | undefined} value */
+/**
+ * @param {number | undefined} value
+ * @returns {string}
+ */
 function known(value) {
   return value === undefined ? 'unknown' : bytes(value);
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement}
+ */
 function usage(signal) {
   return panel('Usage', signal, async () => {
     const [peers, total] = await Promise.all([list('usage', null, signal), get('usage/total', null, signal)]);
@@ -65,7 +71,10 @@ async function showPlan() {
   }
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement}
+ */
 function rebalance(signal) {
   return panel('Rebalance', signal, async (action) => {
     const status = await get('rebalance', null, signal);
@@ -82,7 +91,10 @@ function rebalance(signal) {
   });
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement}
+ */
 function garbage(signal) {
   return panel('Garbage collection', signal, async (action) => [
     table(await get('gc/status', null, signal), {
@@ -98,7 +110,10 @@ function garbage(signal) {
   ]);
 }
 
-/** @param {AbortSignal} signal */
+/**
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement[]}
+ */
 export function storageTab(signal) {
   return [usage(signal), rebalance(signal), garbage(signal)];
 }
