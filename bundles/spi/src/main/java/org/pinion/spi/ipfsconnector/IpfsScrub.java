@@ -23,7 +23,8 @@ import org.pinion.spi.Pin;
 /**
  * An {@link IpfsConnector} that also implements this lets the scrub verify and repair its stored blocks. Any thread; every
  * method blocks, and ends when its thread is interrupted. A {@link ClusterException} with a
- * {@linkplain ErrorCode#retryable retryable} code means that the node is unavailable, and says nothing about a block.
+ * {@linkplain org.pinion.spi.ErrorCode#retryable retryable} code means that the node is unavailable, and
+ * says nothing about a block.
  */
 @ConsumerType
 public interface IpfsScrub {

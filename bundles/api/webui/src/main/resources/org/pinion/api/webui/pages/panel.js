@@ -116,7 +116,7 @@ export function badge(state, kinds) {
  * @returns {HTMLElement | false}
  */
 export function note(text) {
-  return Boolean(text) && h('p', {class: 'quiet note'}, text);
+  return Boolean(text) && h('p', {class: 'quiet'}, text);
 }
 
 /**
