@@ -72,7 +72,12 @@ public final class EndpointWhiteboard {
         endpoints.remove(provider);
     }
 
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, service = HttpApi.class)
+    /** The legacy API is registered while the REST API activates, when getting the REST API would be a cycle. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            service = HttpApi.class,
+            target = "(!(" + RestApi.LEGACY + "=*))")
     void addApi(ServiceReference<HttpApi> reference, ComponentServiceObjects<HttpApi> api) {
         apis.put(reference, api);
         updatedApi(reference);

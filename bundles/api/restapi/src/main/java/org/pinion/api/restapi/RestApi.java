@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -40,6 +41,9 @@ import org.pinion.spi.http.Route;
         properties = "OSGI-INF/defaults.properties")
 public final class RestApi implements HttpApi {
     static final String PID = "org.pinion.api.restapi";
+
+    /** The service property that marks the listener for clients of IPFS Cluster 0.x. */
+    static final String LEGACY = "pinion.restapi.legacy";
 
     private final HttpSettingsReader reader;
     private final BundleContext context;
@@ -77,7 +81,8 @@ public final class RestApi implements HttpApi {
     }
 
     private void openLegacy() {
-        legacySettings.ifPresent(old -> legacy = context.registerService(HttpApi.class, new Legacy(this, old), null));
+        legacySettings.ifPresent(old -> legacy = context.registerService(
+                HttpApi.class, new Legacy(this, old), FrameworkUtil.asDictionary(Map.of(LEGACY, true))));
     }
 
     private void closeLegacy() {
