@@ -80,6 +80,7 @@ class ClusterRecordsTest {
             awaitRecord(a, "second");
             assertThat(a.ctl("records", "tables").expectSuccess()).containsPattern("notes +2 ");
 
+            b.ctl("pin", "add", "--no-status", "bafkqaaa").expectSuccess();
             b.ctl("state", "export", "--file", export.toString()).expectSuccess();
             Path records = folder.resolve("pins.jsonl.records");
             Files.writeString(records, Files.readString(records).replace("second", "third"));
