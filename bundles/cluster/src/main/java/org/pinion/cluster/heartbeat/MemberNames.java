@@ -38,7 +38,7 @@ import org.pinion.spi.query.PeerNames;
 
 /** The members and their names, taken from their pings. Any thread. */
 final class MemberNames implements PeerNames, AlertListener {
-    private static final int MAX_STOPPED = 1024;
+    private static final int MAX_SEEN = 1024;
 
     private final PeerId self;
     private final Executors executors;
@@ -48,8 +48,8 @@ final class MemberNames implements PeerNames, AlertListener {
     private final Part<ReplicaController> controller;
     private final ClusterBoundary boundary;
 
-    /** The names of peers whose pings have stopped, the oldest first; the monitor forgets those peers. */
-    private final Map<PeerId, String> stopped = new LinkedHashMap<>();
+    /** The names of peers that were members, the oldest first. A CRDT cluster lists only those that ping. */
+    private final Map<PeerId, String> seen = new LinkedHashMap<>();
 
     MemberNames(LocalPeer peer) {
         self = peer.id();
@@ -65,11 +65,15 @@ final class MemberNames implements PeerNames, AlertListener {
     public void alert(Alert alert) {
         Metric metric = alert.metric();
         if (metric.name().equals("ping") && !PingValue.namesAnotherCluster(metric.value(), boundary.ownCluster())) {
-            synchronized (stopped) {
-                stopped.put(metric.peer(), PingValue.parse(metric.value()).peername());
-                if (stopped.size() > MAX_STOPPED) {
-                    stopped.remove(stopped.keySet().iterator().next());
-                }
+            remember(metric.peer(), PingValue.parse(metric.value()).peername());
+        }
+    }
+
+    private void remember(PeerId peer, String name) {
+        synchronized (seen) {
+            seen.put(peer, name);
+            if (seen.size() > MAX_SEEN) {
+                seen.remove(seen.keySet().iterator().next());
             }
         }
     }
@@ -85,14 +89,19 @@ final class MemberNames implements PeerNames, AlertListener {
 
     private List<PeerId> known() {
         Set<PeerId> all = new TreeSet<>(Comparator.comparing(PeerId::toString));
-        synchronized (stopped) {
-            all.addAll(stopped.keySet());
+        synchronized (seen) {
+            all.addAll(seen.keySet());
         }
         all.removeIf(boundary.members().negate());
         all.add(self);
         Consensus listed = consensus.now();
         if (listed != null) {
-            all.addAll(listed.peers());
+            // A peer drops out of this list when its ping expires, which is before the alert.
+            for (PeerId peer : listed.peers()) {
+                if (all.add(peer)) {
+                    remember(peer, name(peer));
+                }
+            }
         }
         return List.copyOf(all);
     }
@@ -113,8 +122,8 @@ final class MemberNames implements PeerNames, AlertListener {
                         .map(ping -> PingValue.parse(ping.value()).peername())
                         .orElse("");
         if (name.isEmpty()) {
-            synchronized (stopped) {
-                name = stopped.getOrDefault(peer, "");
+            synchronized (seen) {
+                name = seen.getOrDefault(peer, "");
             }
         }
         return name.isEmpty() ? peer.toString() : name;
