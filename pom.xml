@@ -38,8 +38,10 @@
     <module>bundles/ipld/dag</module>
     <module>bundles/spi</module>
     <module>bundles/json</module>
+    <module>bundles/lists</module>
     <module>bundles/exec</module>
     <module>bundles/cluster</module>
+    <module>bundles/maintenance/common</module>
     <module>bundles/maintenance/placement</module>
     <module>bundles/maintenance/sizes</module>
     <module>bundles/maintenance/repair</module>
@@ -47,6 +49,7 @@
     <module>bundles/maintenance/scrub</module>
     <module>bundles/maintenance/trash</module>
     <module>bundles/maintenance/failures</module>
+    <module>bundles/invitations</module>
     <module>bundles/config</module>
     <module>bundles/supervision</module>
     <module>bundles/events</module>
@@ -86,6 +89,7 @@
     <module>bundles/api/common</module>
     <module>bundles/api/kuborpc</module>
     <module>bundles/api/gateway</module>
+    <module>bundles/api/content</module>
     <module>bundles/api/ipfsproxy</module>
     <module>bundles/observations/metrics</module>
     <module>bundles/observations/tracing</module>
@@ -141,6 +145,7 @@
     <junit.version>5.14.1</junit.version>
     <karaf.version>4.4.10</karaf.version>
     <mimedb.version>1.54.0</mimedb.version>
+    <fastcsv.version>4.1.0</fastcsv.version>
     <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.12.15</nullaway.version>
@@ -180,12 +185,22 @@
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.lists</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
         <artifactId>org.pinion.exec</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.maintenance.common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -221,6 +236,11 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.maintenance.failures</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.invitations</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -430,6 +450,11 @@
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.api.content</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
         <artifactId>org.pinion.api.ipfsproxy</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -525,6 +550,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.msgpack</groupId>

@@ -52,6 +52,11 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.content</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.pinsvcapi</artifactId>
       <scope>test</scope>
     </dependency>
@@ -97,6 +102,11 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.common</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.maintenance.placement</artifactId>
       <scope>test</scope>
     </dependency>
@@ -128,6 +138,11 @@
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.maintenance.failures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.invitations</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -293,6 +308,11 @@
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.lists</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

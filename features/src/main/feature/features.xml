@@ -27,6 +27,9 @@
   <feature name="pinion-msgpack" description="MessagePack, the encoding of RPC calls and metrics" version="${msgpack.version}">
     <bundle start-level="40" dependency="true">mvn:org.msgpack/msgpack-core/${msgpack.version}</bundle>
   </feature>
+  <feature name="pinion-fastcsv" description="FastCSV, which reads lists of pins" version="${fastcsv.version}">
+    <bundle start-level="40" dependency="true">mvn:de.siegmar/fastcsv/${fastcsv.version}</bundle>
+  </feature>
   <feature name="pinion-libp2p-boringssl" description="BoringSSL for libp2p TLS connections on Linux" version="${project.version}">
     <bundle start-level="40">mvn:org.pinion/org.pinion.libp2p.boringssl/${project.version}</bundle>
   </feature>
@@ -261,40 +264,56 @@
     <feature>pinion-exec</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.adder/${project.version}</bundle>
   </feature>
+  <feature name="pinion-maintenance-common" description="The library that the maintenance bundles share" version="${project.version}">
+    <feature>pinion-contracts</feature>
+    <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.common/${project.version}</bundle>
+  </feature>
   <feature name="pinion-maintenance-placement" description="Placement rules, and the explanation of an allocation" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.placement/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-sizes" description="Sizes of pins, space reservations and the high-water mark" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.sizes/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-repair" description="The controller that repairs pins and drains peers" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.repair/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-rebalance" description="Plans moves that fill the peers in proportion to their capacity" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.rebalance/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-scrub" description="Verifies every pinned block periodically" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.scrub/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-trash" description="Retains unpinned content so that an unpin can be undone" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.trash/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-failures" description="Lists, retries and drops failed pins" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.failures/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-invitations" description="Invitations with which a new peer joins the cluster" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.invitations/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>
@@ -303,10 +322,16 @@
     <feature>pinion-jetty-server</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.server/${project.version}</bundle>
   </feature>
+  <feature name="pinion-lists" description="The library that reads lists of CIDs as text, JSON and CSV" version="${project.version}">
+    <feature>pinion-json</feature>
+    <feature>pinion-fastcsv</feature>
+    <bundle start-level="80">mvn:org.pinion/org.pinion.lists/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-restapi" description="The cluster REST API" version="${project.version}">
     <feature>pinion-api-server</feature>
     <feature>pinion-json</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-lists</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.restapi/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-pinsvcapi" description="The IPFS Pinning Service API" version="${project.version}">
@@ -326,6 +351,11 @@
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-api-content" description="The REST endpoints that list and read content" version="${project.version}">
+    <feature>pinion-api-common</feature>
+    <feature>pinion-api-restapi</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.api.content/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-kuborpc" description="The Kubo RPC API of the embedded node, together with the gateway" version="${project.version}">
     <feature>pinion-api-common</feature>
@@ -440,5 +470,7 @@
     <feature>pinion-maintenance-scrub</feature>
     <feature>pinion-maintenance-trash</feature>
     <feature>pinion-maintenance-failures</feature>
+    <feature>pinion-api-content</feature>
+    <feature>pinion-invitations</feature>
   </feature>
 </features>
