@@ -64,8 +64,8 @@ class CommandPagesTest {
         List<String> options = new ArrayList<>();
         users.forEach((option, names) -> options.add(row(option, String.join(", ", names) + " | ")));
         hold("reference/ctl.md", COMMANDS, commands);
-        hold("reference/ctl.md", "| global option | default | what it means |", global);
-        hold("reference/ctl.md", OPTIONS, options);
+        hold("reference/ctl-options.md", "| global option | default | what it means |", global);
+        hold("reference/ctl-options.md", OPTIONS, options);
     }
 
     @Test
