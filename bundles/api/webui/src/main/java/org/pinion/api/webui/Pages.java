@@ -55,11 +55,12 @@ final class Pages {
             "webmanifest", "application/manifest+json");
 
     /**
-     * Scripts and styles come from this peer only, and never from the page itself; requests go to this peer only; what is no
-     * script cannot become one; nobody shows the console inside a page of theirs.
+     * Scripts and styles come only from this peer and are never inline, requests go only to this peer, and other sites cannot
+     * frame the console. Previews use {@code blob:} URLs, because an image or a video element cannot send the user's token.
      */
     private static final String POLICY =
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:;"
+                    + " media-src 'self' blob:;"
                     + " connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                     + " require-trusted-types-for 'script'; trusted-types 'none'";
 

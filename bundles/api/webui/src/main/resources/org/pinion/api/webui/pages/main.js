@@ -82,7 +82,7 @@ function frame() {
                   icon('search'),
                   search,
                   h('kbd', {'aria-hidden': 'true'}, '/')),
-              button('Add', {icon: 'add', kind: 'primary', onclick: () => openAdd()}),
+              button('Add', {icon: 'add', kind: 'primary', 'aria-label': 'Add', onclick: () => openAdd()}),
               theme, leave),
           notice, main));
   watch((now) => {
@@ -92,7 +92,7 @@ function frame() {
 }
 
 const search = h('input', {
-  type: 'search', placeholder: 'Name, CID, or key=value', 'aria-label': 'Find pins by the beginning of a name, by CID, or by metadata as key=value',
+  type: 'search', placeholder: 'Name, CID, or key=value', 'aria-label': 'Search pins by name, by CID, or by metadata as key=value',
   autocomplete: 'off', spellcheck: 'false',
   onsearch: () => search.value === '' && location.hash.startsWith('#/pins?') && find(),
 });
