@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.cluster</artifactId>
       <scope>test</scope>
     </dependency>

@@ -271,7 +271,6 @@
   <feature name="pinion-maintenance-placement" description="Placement rules, and the explanation of an allocation" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
-    <feature>pinion-maintenance-common</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.placement/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-sizes" description="Sizes of pins, space reservations and the high-water mark" version="${project.version}">
@@ -307,7 +306,6 @@
   <feature name="pinion-maintenance-failures" description="Lists, retries and drops failed pins" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
-    <feature>pinion-maintenance-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.failures/${project.version}</bundle>
   </feature>
   <feature name="pinion-invitations" description="Invitations with which a new peer joins the cluster" version="${project.version}">

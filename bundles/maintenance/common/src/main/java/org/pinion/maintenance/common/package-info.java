@@ -11,8 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The library that the maintenance bundles share. */
+/** The library that the maintenance bundles share: bounded waits, texts for users, and the fields of peers' documents. */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.pinion.maintenance.common;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.rebalance.plan.RebalancePlan;
 import org.pinion.maintenance.rebalance.run.PlanAssessment;
 import org.pinion.maintenance.rebalance.run.RebalanceParts;
@@ -108,11 +109,11 @@ final class RebalanceDocuments {
         text.append(status.state().text());
         if (status.state() == State.DONE || progress.plannedMoves() <= progress.moves()) {
             if (progress.moves() > 0 || !status.state().isActive()) {
-                text.append(": " + moves(progress.moves()) + ", " + size(progress.bytes()));
+                text.append(": " + moves(progress.moves()) + ", " + ReportTexts.size(progress.bytes()));
             }
         } else {
             text.append(": " + progress.moves() + " of " + moves(progress.plannedMoves()) + ", "
-                    + size(progress.bytes()) + " of " + size(progress.plannedBytes()));
+                    + ReportTexts.size(progress.bytes()) + " of " + ReportTexts.size(progress.plannedBytes()));
         }
         text.append(progress.failedMoves() > 0 ? ", " + progress.failedMoves() + " given up" : "");
         return text.append(status.reason().isEmpty() ? "" : " (" + status.reason() + ")")
@@ -134,8 +135,8 @@ final class RebalanceDocuments {
         lines.add(
                 plan.work().moves() == 0
                         ? "Nothing to move: " + assessment.summary() + "."
-                        : moves(plan.work().moves()) + ", " + size(plan.work().bytes()) + ". Afterwards "
-                                + assessment.summary() + ".");
+                        : moves(plan.work().moves()) + ", "
+                                + ReportTexts.size(plan.work().bytes()) + ". Afterwards " + assessment.summary() + ".");
         notes.forEach(note -> lines.add("Note: " + note + "."));
 
         Map<String, Object> document = new LinkedHashMap<>();
@@ -181,7 +182,7 @@ final class RebalanceDocuments {
                 peers.stream()
                         .map(fill -> List.of(
                                 parts.name(fill.peer().id()),
-                                size(fill.peer().capacity()),
+                                ReportTexts.size(fill.peer().capacity()),
                                 filled(fill.before(), fill.peer().capacity()),
                                 filled(fill.after(), fill.peer().capacity()))));
     }
@@ -195,46 +196,24 @@ final class RebalanceDocuments {
                 largest.stream()
                         .map(move -> List.of(
                                 move.cid().toString(),
-                                size(move.bytes()),
+                                ReportTexts.size(move.bytes()),
                                 parts.name(move.source()),
                                 parts.name(move.target()))));
     }
 
     /** Aligned columns, followed by an empty line. */
     private static List<String> table(List<String> titles, Stream<List<String>> body) {
-        List<List<String>> rows = Stream.concat(Stream.of(titles), body).toList();
-        int[] widths = new int[titles.size()];
-        rows.forEach(row ->
-                Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
-        List<String> lines = new ArrayList<>();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < widths.length; i++) {
-                line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length() + 2));
-            }
-            lines.add(line.toString().stripTrailing());
-        }
+        List<String> lines = new ArrayList<>(ReportTexts.table(titles, body));
         lines.add("");
         return lines;
     }
 
     private static String moves(long count) {
-        return count + (count == 1 ? " move" : " moves");
+        return ReportTexts.count(count, "move");
     }
 
     private static String filled(long bytes, long capacity) {
-        return String.format(Locale.ROOT, "%5.1f%% (%s)", 100 * (double) bytes / (double) capacity, size(bytes));
-    }
-
-    private static String size(long bytes) {
-        if (bytes < 1000) {
-            return bytes + " B";
-        }
-        double value = (double) bytes / 1000;
-        int unit = 0;
-        for (; value >= 999.95; unit++) {
-            value /= 1000;
-        }
-        return String.format(Locale.ROOT, "%.1f %cB", value, "kMGTPE".charAt(unit));
+        return String.format(
+                Locale.ROOT, "%5.1f%% (%s)", 100 * (double) bytes / (double) capacity, ReportTexts.size(bytes));
     }
 }

@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.control.RepairController;
 import org.pinion.maintenance.repair.control.StatusDocuments;
@@ -68,23 +70,23 @@ final class RepairCommands {
     }
 
     private static String describe(Map<String, Object> status) {
-        String held = StatusDocuments.text(status, "hold_reason");
+        String held = Documents.textOrEmpty(status, "hold_reason");
         List<String> lines = new ArrayList<>();
-        lines.add("Controller: " + StatusDocuments.text(status, "controller_name"));
-        lines.add("State: " + (held.isEmpty() ? StatusDocuments.text(status, "state") : "held, " + held));
+        lines.add("Controller: " + Documents.textOrEmpty(status, "controller_name"));
+        lines.add("State: " + (held.isEmpty() ? Documents.textOrEmpty(status, "state") : "held, " + held));
         lines.add("Repair of lost copies: "
                 + (Boolean.TRUE.equals(status.get("repair_enabled")) ? "on" : "off (cluster.disable_repinning)"));
         lines.add("In flight: " + amount(status, "moves_in_flight", "bytes_in_flight"));
-        lines.add("Waiting: " + RepairParts.pins(StatusDocuments.number(status, "pins_waiting"))
+        lines.add("Waiting: " + ReportTexts.pins(Documents.numberOrZero(status, "pins_waiting"))
                 + (status.get("waiting") instanceof Map<?, ?> reasons && !reasons.isEmpty()
                         ? reasons.entrySet().stream()
                                 .map(reason -> reason.getKey() + " " + reason.getValue())
                                 .collect(Collectors.joining(", ", " (", ")"))
                         : ""));
-        lines.add("Without a target: " + RepairParts.pins(StatusDocuments.number(status, "pins_without_target")));
+        lines.add("Without a target: " + ReportTexts.pins(Documents.numberOrZero(status, "pins_without_target")));
         lines.add("Moved by this controller: " + amount(status, "pins_moved", "bytes_moved"));
         for (Map<?, ?> peer : StatusDocuments.peers(status)) {
-            String message = StatusDocuments.text(peer, "message");
+            String message = Documents.textOrEmpty(peer, "message");
             if (!message.isEmpty()) {
                 lines.add("Peer " + peer.get("name") + " (" + peer.get("state") + "): " + message);
             }
@@ -93,8 +95,8 @@ final class RepairCommands {
     }
 
     private static String amount(Map<String, Object> status, String pins, String bytes) {
-        return RepairParts.pins(StatusDocuments.number(status, pins)) + ", "
-                + StatusDocuments.size(StatusDocuments.number(status, bytes));
+        return ReportTexts.pins(Documents.numberOrZero(status, pins)) + ", "
+                + ReportTexts.size(Documents.numberOrZero(status, bytes));
     }
 
     Map<String, Object> setPaused(boolean paused) {
@@ -246,7 +248,7 @@ final class RepairCommands {
         }
 
         private Map<?, ?> checked(Map<?, ?> report) {
-            if (StatusDocuments.number(report, "pins_blocked") > 0) {
+            if (Documents.numberOrZero(report, "pins_blocked") > 0) {
                 throw new ClusterException(
                         ErrorCode.NOT_ENOUGH_PEERS,
                         parts.name(peer) + " is not safe to remove: " + report.get("message")

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.control.ControllerStatus;
 import org.pinion.maintenance.repair.control.RepairController;
@@ -65,7 +66,7 @@ final class RepairHealth {
                         off.look(
                                 lacking == 0 || cluster.repairOn()
                                         ? null
-                                        : "repair is off and needed by " + RepairParts.pins(lacking)
+                                        : "repair is off and needed by " + ReportTexts.pins(lacking)
                                                 + " with too few online holders; set cluster.disable_repinning to false, or run"
                                                 + " \"ipfs-cluster-ctl peers retire PEER\" for a peer that is gone for good"),
                         held.look(
@@ -75,7 +76,7 @@ final class RepairHealth {
                         blocked.look(
                                 status.unplaceable() == 0 || !hold.isEmpty()
                                         ? null
-                                        : "no peer can take a copy of " + RepairParts.pins(status.unplaceable())
+                                        : "no peer can take a copy of " + ReportTexts.pins(status.unplaceable())
                                                 + "; add a peer or free some space. \"ipfs-cluster-ctl explain "
                                                 + status.example()
                                                 + "\" shows the reasons for one"),

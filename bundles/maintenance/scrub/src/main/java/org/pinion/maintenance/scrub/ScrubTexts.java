@@ -13,14 +13,12 @@
  */
 package org.pinion.maintenance.scrub;
 
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.ReportTexts;
 
 /** The text that commands show for the documents of {@link ScrubQueries}. Pure. */
 final class ScrubTexts {
-    private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB", "PB");
-
     private ScrubTexts() {}
 
     /** The state in one line. */
@@ -42,13 +40,13 @@ final class ScrubTexts {
         StringBuilder text = new StringBuilder(state(status));
         if (status.containsKey("started")) {
             text.append("\n  read: " + status.get("pins") + " pins, " + status.get("blocks") + " blocks, "
-                    + bytes(number(status, "bytes")));
+                    + ReportTexts.size(Documents.numberOrZero(status, "bytes")));
         }
-        if (status.containsKey("started") || number(status, "found") > 0) {
+        if (status.containsKey("started") || Documents.numberOrZero(status, "found") > 0) {
             text.append("\n  damaged blocks: " + status.get("found") + " found, " + status.get("repaired")
                     + " repaired, " + status.get("unrepairable") + " unrepairable");
         }
-        if (number(status, "skipped") > 0) {
+        if (Documents.numberOrZero(status, "skipped") > 0) {
             text.append("\n  skipped: " + status.get("skipped") + " pins");
         }
         if (status.get("error") instanceof String error && !error.isEmpty()) {
@@ -69,17 +67,5 @@ final class ScrubTexts {
     static String damage(Map<String, Object> damage) {
         return "block " + damage.get("block") + " of pin " + damage.get("cid") + ", since " + damage.get("since")
                 + "\n  " + damage.get("error");
-    }
-
-    private static long number(Map<String, Object> document, String key) {
-        return document.get(key) instanceof Number number ? number.longValue() : 0;
-    }
-
-    private static String bytes(long bytes) {
-        if (bytes < 1000) {
-            return bytes + " B";
-        }
-        int unit = Math.min((int) Math.log10((double) bytes) / 3, UNITS.size());
-        return String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1000, unit), UNITS.get(unit - 1));
     }
 }

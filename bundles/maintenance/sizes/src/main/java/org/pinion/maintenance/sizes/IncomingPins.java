@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
@@ -136,7 +137,7 @@ final class IncomingPins implements QueryHandler {
             // The root is the first block of a pin, so reading it fetches nothing.
             try {
                 claim = Measurements.claimedBytes(
-                        pin, Futures.await(blocks.get().getBlock(cid), ROOT_TIMEOUT));
+                        pin, Waits.awaitOrCancel(blocks.get().getBlock(cid), ROOT_TIMEOUT, "reading the block " + cid));
                 claims.put(cid, claim);
             } catch (ClusterException | IllegalArgumentException e) {
                 LOG.debug("the root block of {} could not be read: {}", cid, e.getMessage());
@@ -149,7 +150,8 @@ final class IncomingPins implements QueryHandler {
     Map<Cid, FetchProgress> fetching(PeerId peer) {
         Map<Cid, FetchProgress> progress = new HashMap<>();
         try {
-            Map<String, Object> response = Futures.await(queries.get().call(peer, NAME, Map.of(), TIMEOUT), TIMEOUT);
+            Map<String, Object> response = Waits.awaitOrCancel(
+                    queries.get().call(peer, NAME, Map.of(), TIMEOUT), TIMEOUT, "the request to " + peer);
             for (Object item : response.get("pins") instanceof List<?> list ? list : List.of()) {
                 if (item instanceof Map<?, ?> pin
                         && pin.get("cid") instanceof String cid

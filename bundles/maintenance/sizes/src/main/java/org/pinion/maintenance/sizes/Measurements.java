@@ -22,6 +22,7 @@ import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
@@ -72,13 +73,15 @@ final class Measurements {
         }
         IpfsConnector node = connector.get();
         if (node instanceof PinMeter meter && isPinned(node, pin)) {
-            return Optional.of(SizeRow.exact(pin, Futures.await(meter.measure(pin), WHOLE_PIN)));
+            return Optional.of(
+                    SizeRow.exact(pin, Waits.awaitOrCancel(meter.measure(pin), WHOLE_PIN, "measuring " + pin.cid())));
         }
         return Optional.empty();
     }
 
     private static boolean isPinned(IpfsConnector node, Pin pin) {
-        return Futures.await(node.pinStatus(pin), QUICK).isPinned(pin.maxDepth());
+        return Waits.awaitOrCancel(node.pinStatus(pin), QUICK, "asking the IPFS node for " + pin.cid())
+                .isPinned(pin.maxDepth());
     }
 
     /** Every peer pins the block that lists the shards, and each shard's pin has its size. */
@@ -105,10 +108,14 @@ final class Measurements {
         if (pin == null || (!isSingleBlock(pin) && cid.codec() != Cid.DAG_PB)) {
             return Optional.empty();
         }
-        List<PeerId> holders = Futures.await(statuses.get().status(cid), QUICK).peers().entrySet().stream()
-                .filter(entry -> entry.getValue().status() == TrackerStatus.PINNED)
-                .map(Map.Entry::getKey)
-                .toList();
+        List<PeerId> holders =
+                Waits.awaitOrCancel(statuses.get().status(cid), QUICK, "the status of " + cid)
+                        .peers()
+                        .entrySet()
+                        .stream()
+                        .filter(entry -> entry.getValue().status() == TrackerStatus.PINNED)
+                        .map(Map.Entry::getKey)
+                        .toList();
         if (holders.isEmpty()) {
             return Optional.empty();
         }
@@ -126,7 +133,7 @@ final class Measurements {
     }
 
     private byte[] block(Cid cid) {
-        return Futures.await(blocks.get().getBlock(cid), QUICK);
+        return Waits.awaitOrCancel(blocks.get().getBlock(cid), QUICK, "reading the block " + cid);
     }
 
     private static boolean isSingleBlock(Pin pin) {

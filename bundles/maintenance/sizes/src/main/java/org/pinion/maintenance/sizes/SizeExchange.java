@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -172,7 +173,10 @@ final class SizeExchange implements QueryHandler {
         });
         calls.forEach((peer, call) -> {
             try {
-                read(Futures.await(call, TIMEOUT.multipliedBy(2)), requests.getOrDefault(peer, List.of()), found);
+                read(
+                        Waits.awaitOrCancel(call, TIMEOUT.multipliedBy(2), "the request to " + peer),
+                        requests.getOrDefault(peer, List.of()),
+                        found);
                 failures.remove(peer);
             } catch (ClusterException e) {
                 LOG.debug("peer {} reported no sizes: {}", peer, e.getMessage());

@@ -31,6 +31,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.query.PeerNames;
@@ -238,7 +240,8 @@ final class ClusterTrash {
         members.stream().filter(peer -> !failures.containsKey(peer)).forEach(peer -> calls.put(peer, ask.apply(peer)));
         calls.forEach((peer, call) -> {
             try {
-                responded.accept(peer, Waits.await(call, TrashReleases.MAX_WAIT, "the request to " + name(peer)));
+                responded.accept(
+                        peer, Waits.awaitOrCancel(call, TrashReleases.MAX_WAIT, "the request to " + name(peer)));
             } catch (RuntimeException e) {
                 failures.put(peer, ClusterException.of(e));
             }

@@ -16,6 +16,7 @@ package org.pinion.maintenance.trash;
 import java.time.Duration;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
@@ -49,7 +50,7 @@ final class NodeCopies {
     /** Whether the node has the pin, and so all of its blocks. */
     boolean isHeld(Pin pin) {
         return pin.type() != PinType.META
-                && Waits.await(node.get().pinStatus(pin), WAIT, "asking the IPFS node for " + pin.cid())
+                && Waits.awaitOrCancel(node.get().pinStatus(pin), WAIT, "asking the IPFS node for " + pin.cid())
                         .isPinned(pin.maxDepth());
     }
 
@@ -81,7 +82,7 @@ final class NodeCopies {
 
     /** Reads a block, from the network if the node lacks it. */
     byte[] block(Cid cid) {
-        return Waits.await(blocks.get().getBlock(cid), WAIT, "reading the block " + cid);
+        return Waits.awaitOrCancel(blocks.get().getBlock(cid), WAIT, "reading the block " + cid);
     }
 
     /** Whether the node is another program, whose garbage collection does not ask the trash for space. */
@@ -90,6 +91,6 @@ final class NodeCopies {
     }
 
     RepoStat stat() {
-        return Waits.await(repo.get().stat(), WAIT.multipliedBy(6), "asking the IPFS node for its size");
+        return Waits.awaitOrCancel(repo.get().stat(), WAIT.multipliedBy(6), "asking the IPFS node for its size");
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
@@ -278,7 +279,7 @@ final class TrashEndpoints implements EndpointProvider {
         if (events != null) {
             events.publish(new Event(
                     "trash.restored",
-                    Map.of("message", "restored " + TrashText.count(pins, "pin") + " from the trash", "pins", pins)));
+                    Map.of("message", "restored " + ReportTexts.pins(pins) + " from the trash", "pins", pins)));
         }
     }
 
@@ -335,8 +336,7 @@ final class TrashEndpoints implements EndpointProvider {
         } else if (!cluster.error(peer).isEmpty()) {
             result = cluster.error(peer);
         } else {
-            result =
-                    "removed " + TrashText.count(released.entries(), "pin") + ", " + released.copies() + " with a copy";
+            result = "removed " + ReportTexts.pins(released.entries()) + ", " + released.copies() + " with a copy";
         }
         Map<String, Object> json = json(cluster, peer);
         json.put("pins", released.entries());

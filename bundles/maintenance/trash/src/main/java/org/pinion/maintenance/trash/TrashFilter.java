@@ -15,6 +15,7 @@ package org.pinion.maintenance.trash;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.pinion.maintenance.common.Documents;
 import org.pinion.spi.Pin;
 
 /**

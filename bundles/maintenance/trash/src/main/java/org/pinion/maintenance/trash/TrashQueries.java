@@ -24,6 +24,8 @@ import java.util.Queue;
 import java.util.function.UnaryOperator;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -148,7 +150,7 @@ final class TrashQueries {
     }
 
     private Map<String, Object> empty(Map<String, Object> request) {
-        TrashReleases.Released released = Waits.await(
+        TrashReleases.Released released = Waits.awaitOrCancel(
                 Documents.flag(request, "all") ? releases.empty() : releases.empty(Documents.cids(request, "cids")),
                 TrashReleases.MAX_WAIT,
                 "emptying the trash");

@@ -27,6 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.ReportTexts;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.capacity.ReclaimableContent;
@@ -120,7 +122,7 @@ final class TrashReleases implements ReclaimableContent, AutoCloseable {
     @Override
     public boolean release(long bytes) {
         return !isOffAndEmpty()
-                && Waits.await(makeRoom(new AtomicLong(bytes)), MAX_WAIT, "releasing trash")
+                && Waits.awaitOrCancel(makeRoom(new AtomicLong(bytes)), MAX_WAIT, "releasing trash")
                                 .copies()
                         > 0;
     }
@@ -128,7 +130,7 @@ final class TrashReleases implements ReclaimableContent, AutoCloseable {
     @Override
     public void releaseAll() {
         if (!isOffAndEmpty()) {
-            Waits.await(empty(), MAX_WAIT, "emptying the trash");
+            Waits.awaitOrCancel(empty(), MAX_WAIT, "emptying the trash");
         }
     }
 
@@ -277,7 +279,7 @@ final class TrashReleases implements ReclaimableContent, AutoCloseable {
         if (release.entries == 0 || release.reason == Reason.EXPIRED) {
             return;
         }
-        String message = "removed " + TrashText.count(release.entries, "pin") + " from the trash"
+        String message = "removed " + ReportTexts.pins(release.entries) + " from the trash"
                 + (release.reason == Reason.SPACE
                         ? " before the end of the retention, because space is needed"
                         : " on request");

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -106,7 +107,7 @@ final class TrashRestore implements Cursor<Map<String, Object>> {
         if (refused > 0) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,
-                    refused + " of " + TrashText.count(refused + restored, "pin") + " cannot be restored");
+                    refused + " of " + ReportTexts.pins(refused + restored) + " cannot be restored");
         }
         if (restored > 0 && request.arguments.isEmpty() && cluster.lostPeers()) {
             throw new ClusterException(
@@ -241,8 +242,7 @@ final class TrashRestore implements Cursor<Map<String, Object>> {
         }
         if (expired > 0) {
             throw new ClusterException(
-                    ErrorCode.UNAVAILABLE,
-                    TrashText.count(expired, "pin") + " expired during the restore; run it again");
+                    ErrorCode.UNAVAILABLE, ReportTexts.pins(expired) + " expired during the restore; run it again");
         }
     }
 

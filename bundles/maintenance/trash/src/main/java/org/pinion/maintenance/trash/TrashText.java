@@ -15,11 +15,9 @@ package org.pinion.maintenance.trash;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.GoDuration;
@@ -29,10 +27,6 @@ final class TrashText {
     private static final int MAX_NAME_CHARS = 100;
 
     private TrashText() {}
-
-    static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
-    }
 
     /** A pin's CID with its name. */
     static String label(Pin pin) {
@@ -62,10 +56,9 @@ final class TrashText {
                             ? "The trash is off. Set maintenance.trash.retention on each peer to keep unpinned content."
                             : "No pins found in the trash.");
         } else {
-            List<List<String>> rows = new ArrayList<>();
-            rows.add(List.of("CID", "UNPINNED", "KEPT FOR", "COPIES", "NAME"));
-            page.pins().forEach(found -> rows.add(row(found, nowMillis)));
-            lines.addAll(table(rows));
+            lines.addAll(ReportTexts.table(
+                    List.of("CID", "UNPINNED", "KEPT FOR", "COPIES", "NAME"),
+                    page.pins().stream().map(found -> row(found, nowMillis))));
         }
         if (page.more()) {
             lines.add("There are more pins. Use --limit, --name, --since or --until.");
@@ -91,20 +84,5 @@ final class TrashText {
 
     private static String duration(long millis) {
         return GoDuration.format(Duration.ofSeconds(Math.max(0, millis) / 1000));
-    }
-
-    private static List<String> table(List<List<String>> rows) {
-        int[] widths = new int[rows.get(0).size()];
-        for (List<String> row : rows) {
-            Arrays.setAll(
-                    widths, column -> Math.max(widths[column], row.get(column).length()));
-        }
-        return rows.stream()
-                .map(row -> IntStream.range(0, widths.length)
-                        .mapToObj(column -> row.get(column)
-                                + " ".repeat(widths[column] - row.get(column).length()))
-                        .collect(Collectors.joining("  "))
-                        .stripTrailing())
-                .toList();
     }
 }

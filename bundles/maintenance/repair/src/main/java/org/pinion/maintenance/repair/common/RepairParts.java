@@ -13,18 +13,16 @@
  */
 package org.pinion.maintenance.repair.common;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSizes;
@@ -135,20 +133,6 @@ public final class RepairParts {
      * @throws ClusterException if it fails or times out
      */
     public static <T> T await(CompletionStage<T> stage) {
-        try {
-            return stage.toCompletableFuture().get(1, TimeUnit.MINUTES);
-        } catch (TimeoutException e) {
-            throw new ClusterException(ErrorCode.TIMEOUT, "no response within 60 s", e);
-        } catch (ExecutionException e) {
-            throw ClusterException.of(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted while waiting", e);
-        }
-    }
-
-    /** A number of pins for a message, such as "1 pin". */
-    public static String pins(long count) {
-        return count + (count == 1 ? " pin" : " pins");
+        return Waits.await(stage, Duration.ofMinutes(1), "a call for the repair");
     }
 }

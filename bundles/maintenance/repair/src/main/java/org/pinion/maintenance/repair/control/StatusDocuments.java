@@ -18,12 +18,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainReport;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
@@ -49,16 +50,6 @@ public final class StatusDocuments {
         this.parts = parts;
         this.states = states;
         this.controller = controller;
-    }
-
-    /** A number of a document; 0 if it is missing. */
-    public static long number(Map<?, ?> document, String key) {
-        return document.get(key) instanceof Number number ? number.longValue() : 0;
-    }
-
-    /** A text of a document; empty if it is missing. */
-    public static String text(Map<?, ?> document, String key) {
-        return document.get(key) instanceof String text ? text : "";
     }
 
     /** The rows of the peers in a document. */
@@ -98,7 +89,8 @@ public final class StatusDocuments {
     /** The row of a leaving peer at whichever peer controls its drain; empty until that peer knows of the drain. Blocks. */
     public Optional<Map<?, ?>> drainOf(PeerId peer, Departure state) {
         return peers(states.local().containsKey(peer) ? local() : ofCluster()).stream()
-                .filter(row -> text(row, "peer").equals(peer.toString()) && number(row, "drain_id") == state.id())
+                .filter(row -> Documents.textOrEmpty(row, "peer").equals(peer.toString())
+                        && Documents.numberOrZero(row, "drain_id") == state.id())
                 .findFirst();
     }
 
@@ -206,13 +198,13 @@ public final class StatusDocuments {
         return "safe to remove"
                 + (report.underReplicated() == 0
                         ? ""
-                        : "; it had no complete copy of " + RepairParts.pins(report.underReplicated())
+                        : "; it had no complete copy of " + ReportTexts.pins(report.underReplicated())
                                 + " with too few copies");
     }
 
     /** Why a drain is stalled, with the next step. */
     public static String describeStall(DrainReport report) {
-        return RepairParts.pins(report.blocked()) + " cannot be moved, for example " + report.example()
+        return ReportTexts.pins(report.blocked()) + " cannot be moved, for example " + report.example()
                 + ". Add a peer, free some space or lower the replication factor; \"ipfs-cluster-ctl status CID\" shows failures";
     }
 
@@ -223,11 +215,11 @@ public final class StatusDocuments {
                     : "no pins are allocated to it, but it is offline and may retain copies; start it, or retire it";
         }
         String progress =
-                report.left().pins() + " of " + RepairParts.pins(report.total().pins()) + " left"
+                report.left().pins() + " of " + ReportTexts.pins(report.total().pins()) + " left"
                         + (report.total().bytes() == 0
                                 ? ""
-                                : " (" + size(report.left().bytes()) + " of "
-                                        + size(report.total().bytes()) + ")");
+                                : " (" + ReportTexts.size(report.left().bytes()) + " of "
+                                        + ReportTexts.size(report.total().bytes()) + ")");
         if (!hold.isEmpty()) {
             return progress + "; " + hold;
         }
@@ -239,14 +231,5 @@ public final class StatusDocuments {
 
     private static String duration(long seconds) {
         return GoDuration.format(Duration.ofSeconds(seconds));
-    }
-
-    /** Bytes in decimal units, such as "1.5 GB". */
-    public static String size(long bytes) {
-        int unit = bytes < 1000 ? 0 : (int) (Math.log10((double) bytes) / 3);
-        return unit == 0
-                ? bytes + " B"
-                : String.format(
-                        Locale.ROOT, "%.1f %sB", (double) bytes / Math.pow(1000, unit), "kMGTPE".charAt(unit - 1));
     }
 }

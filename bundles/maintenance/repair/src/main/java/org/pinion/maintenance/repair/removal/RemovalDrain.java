@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.repair.common.RepairParts;
-import org.pinion.maintenance.repair.control.StatusDocuments;
 import org.pinion.maintenance.repair.drain.DrainAudit;
 import org.pinion.maintenance.repair.drain.DrainReport;
 import org.pinion.maintenance.repair.moves.PinNeed;
@@ -154,14 +155,14 @@ final class RemovalDrain implements PeerEvacuation.Job {
         if (row == null) {
             return POLL;
         }
-        remaining = StatusDocuments.number(row, "pins_left");
+        remaining = Documents.numberOrZero(row, "pins_left");
         total = Math.max(total, remaining);
-        underReplicated = Math.max(underReplicated, StatusDocuments.number(row, "pins_under_replicated"));
+        underReplicated = Math.max(underReplicated, Documents.numberOrZero(row, "pins_under_replicated"));
         if (Boolean.TRUE.equals(row.get("safe_to_remove"))) {
             beginConfirmation();
             return Duration.ZERO;
         }
-        String hold = StatusDocuments.text(row, "hold_reason");
+        String hold = Documents.textOrEmpty(row, "hold_reason");
         if (remaining > 0 && !hold.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, peer + " was not removed, because moves are held: " + hold);
@@ -171,9 +172,9 @@ final class RemovalDrain implements PeerEvacuation.Job {
                     ErrorCode.UNAVAILABLE,
                     peer + " was not removed: it went offline during its drain. Run this command again");
         }
-        atRisk = StatusDocuments.number(row, "pins_blocked");
+        atRisk = Documents.numberOrZero(row, "pins_blocked");
         if (atRisk > 0) {
-            example = StatusDocuments.text(row, "example");
+            example = Documents.textOrEmpty(row, "example");
             throw stalled();
         }
         return POLL;
@@ -238,7 +239,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
     private ClusterException refusal(String reason) {
         return new ClusterException(
                 ErrorCode.NOT_ENOUGH_PEERS,
-                peer + " was not removed: " + RepairParts.pins(atRisk)
+                peer + " was not removed: " + ReportTexts.pins(atRisk)
                         + " would have fewer complete copies than replication_factor_min, for example " + example
                         + ", because " + reason + "; --force removes the peer regardless, which can lose content");
     }

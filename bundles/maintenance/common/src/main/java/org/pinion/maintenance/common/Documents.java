@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.maintenance.trash;
+package org.pinion.maintenance.common;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,32 +20,38 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Reads the fields of the documents that peers exchange. A missing or mistyped field is a {@code BAD_REQUEST}. */
-final class Documents {
+/** Reads the fields of the documents that peers exchange. A required field that is missing or mistyped is a {@code BAD_REQUEST}. Pure. */
+public final class Documents {
     private Documents() {}
 
-    static long number(Map<?, ?> document, String key) {
+    /** A required number. */
+    public static long number(Map<?, ?> document, String key) {
         return field(document, key, Number.class).longValue();
     }
 
-    static String text(Map<?, ?> document, String key) {
+    /** A required text. */
+    public static String text(Map<?, ?> document, String key) {
         return field(document, key, String.class);
     }
 
-    static boolean flag(Map<?, ?> document, String key) {
+    /** A required boolean. */
+    public static boolean flag(Map<?, ?> document, String key) {
         return field(document, key, Boolean.class);
     }
 
-    static byte[] bytes(Map<?, ?> document, String key) {
+    /** A required array of bytes. */
+    public static byte[] bytes(Map<?, ?> document, String key) {
         return field(document, key, byte[].class);
     }
 
-    static List<Cid> cids(Map<?, ?> document, String key) {
+    /** A required list of CIDs. */
+    public static List<Cid> cids(Map<?, ?> document, String key) {
         List<?> items = field(document, key, List.class);
         return items.stream().map(item -> Cid.parse(String.valueOf(item))).toList();
     }
 
-    static List<Map<?, ?>> documents(Map<?, ?> document, String key) {
+    /** A required list of documents. */
+    public static List<Map<?, ?>> documents(Map<?, ?> document, String key) {
         List<?> items = field(document, key, List.class);
         List<Map<?, ?>> all = new ArrayList<>();
         for (Object item : items) {
@@ -57,6 +63,16 @@ final class Documents {
         return all;
     }
 
+    /** An optional number; 0 if it is missing. */
+    public static long numberOrZero(Map<?, ?> document, String key) {
+        return document.get(key) instanceof Number number ? number.longValue() : 0;
+    }
+
+    /** An optional text; empty if it is missing. */
+    public static String textOrEmpty(Map<?, ?> document, String key) {
+        return document.get(key) instanceof String text ? text : "";
+    }
+
     private static <T> T field(Map<?, ?> document, String key, Class<T> type) {
         Object value = document.get(key);
         if (value == null || !type.isInstance(value)) {
@@ -66,6 +82,6 @@ final class Documents {
     }
 
     private static ClusterException malformed(String key) {
-        return new ClusterException(ErrorCode.BAD_REQUEST, "a message about the trash has no valid field " + key);
+        return new ClusterException(ErrorCode.BAD_REQUEST, "a message from another peer has no valid field " + key);
     }
 }

@@ -11,37 +11,48 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.maintenance.trash;
+package org.pinion.maintenance.common;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
-/** Bounded waits for the threads of this bundle that may block. */
-final class Waits {
+/** Bounded waits, for lanes and workers that may block. */
+public final class Waits {
     private Waits() {}
 
     /**
-     * Waits for a result, and cancels the work if it does not come in time.
+     * Waits for a result. The work goes on if the wait ends first, as a write should.
      *
-     * @param what names the work in the error
-     * @throws ClusterException the failure of the work, or {@code TIMEOUT}
+     * @param what names the work in the error, such as "reading the block X"
+     * @throws ClusterException the failure of the work, {@code TIMEOUT}, or {@code UNAVAILABLE} after an interrupt
      */
-    static <T> T await(CompletableFuture<T> work, Duration limit, String what) {
+    public static <T> T await(CompletionStage<T> work, Duration limit, String what) {
         try {
-            return work.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
+            return work.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | CancellationException e) {
             throw ClusterException.of(e);
         } catch (TimeoutException e) {
-            work.cancel(true);
             throw new ClusterException(ErrorCode.TIMEOUT, what + " took more than " + limit.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClusterException(ErrorCode.UNAVAILABLE, what + " was interrupted", e);
+        }
+    }
+
+    /** As {@link #await}, but cancels the work if the wait ends first. */
+    public static <T> T awaitOrCancel(CompletionStage<T> work, Duration limit, String what) {
+        CompletableFuture<T> future = work.toCompletableFuture();
+        try {
+            return await(future, limit, what);
+        } finally {
+            future.cancel(true);
         }
     }
 }
