@@ -59,10 +59,15 @@ final class BlockCalls {
     private final KuboRpc rpc;
     private final IpfsHttpSettings settings;
     private final Executor answers;
+    private final BooleanSupplier pinIsStalled;
     private volatile boolean nodeImports = true;
 
-    /** Reads answers on threads of {@code answers}. */
-    BlockCalls(KuboRpc rpc, IpfsHttpSettings settings, Executor answers) {
+    /**
+     * Reads responses on threads of {@code answers}. While {@code pinIsStalled}, nothing is imported: the add may bring the
+     * blocks that the pin waits for, and only {@code block/put} hands them to it.
+     */
+    BlockCalls(KuboRpc rpc, IpfsHttpSettings settings, Executor answers, BooleanSupplier pinIsStalled) {
+        this.pinIsStalled = pinIsStalled;
         this.rpc = rpc;
         this.settings = settings;
         this.answers = answers;
@@ -164,7 +169,8 @@ final class BlockCalls {
         if (sent.size() == GROUPS_UNDER_WAY) {
             awaitOldest(sent);
         }
-        sent.add(full && nodeImports ? startImport(List.copyOf(group)) : startPut(group));
+        boolean stalled = pinIsStalled.getAsBoolean();
+        sent.add(full && nodeImports && !stalled ? startImport(List.copyOf(group)) : startPut(group));
     }
 
     /** An import that fails is repeated by block/put: the node may forbid imports, or be unable to decode these blocks. */

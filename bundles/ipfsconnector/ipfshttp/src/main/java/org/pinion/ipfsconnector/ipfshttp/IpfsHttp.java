@@ -202,7 +202,7 @@ public final class IpfsHttp
 
     private Calls calls(IpfsHttpSettings settings, Optional<String> header, KuboRpc rpc) {
         PinCalls pins = new PinCalls(rpc, settings, executors, timers, ticks);
-        BlockCalls blocks = new BlockCalls(rpc, settings, callers);
+        BlockCalls blocks = new BlockCalls(rpc, settings, callers, pins::anyHasStalled);
         return new Calls(
                 settings,
                 header,

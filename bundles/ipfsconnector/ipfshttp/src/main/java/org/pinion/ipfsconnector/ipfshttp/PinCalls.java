@@ -40,6 +40,7 @@ final class PinCalls {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.ipfshttp");
     private static final String NOT_PINNED = "not pinned";
     private static final String NOT_PINNED_HERE = "not pinned or pinned indirectly";
+    private static final Duration STALLED = Duration.ofSeconds(2);
 
     private final KuboRpc rpc;
     private final IpfsHttpSettings settings;
@@ -131,6 +132,11 @@ final class PinCalls {
     Duration waits(Cid cid) {
         Watchdog watchdog = running.get(cid);
         return watchdog == null ? Duration.ZERO : watchdog.idle();
+    }
+
+    /** Whether a running pin is waiting for blocks that nobody sends, or has been. */
+    boolean anyHasStalled() {
+        return running.values().stream().anyMatch(watchdog -> watchdog.hasStalled(STALLED));
     }
 
     /** The bytes of each running pin so far; empty for a node whose progress has only the number of blocks. */

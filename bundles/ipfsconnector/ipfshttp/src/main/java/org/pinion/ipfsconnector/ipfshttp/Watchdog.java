@@ -31,6 +31,7 @@ final class Watchdog implements AutoCloseable {
     private final Duration limit;
     private final Supplier<ClusterException> reason;
     private volatile long lastNanos;
+    private volatile boolean stalled;
     private volatile @Nullable Cancellable timer;
     private volatile boolean closed;
 
@@ -66,6 +67,14 @@ final class Watchdog implements AutoCloseable {
     Duration idle() {
         long last = lastNanos;
         return last == RESTS ? Duration.ZERO : Duration.ofNanos(executors.nanoTime() - last);
+    }
+
+    /** Whether this or an earlier call of this method found no progress for that long. */
+    boolean hasStalled(Duration threshold) {
+        if (idle().compareTo(threshold) >= 0) {
+            stalled = true;
+        }
+        return stalled;
     }
 
     private void plan(Duration delay) {

@@ -26,11 +26,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +47,7 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.RecordedKubo;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.Pin;
@@ -265,6 +268,35 @@ class RealKuboTest {
         for (List<Block> blocks : List.of(raw, malformed)) {
             blocks.forEach(
                     block -> assertThat(ipfs.getBlock(block.cid()).join()).isEqualTo(block.data()));
+        }
+    }
+
+    @Test
+    void addingTheMissingBlocksWakesAPinThatIsStuckInsideALargeFile() {
+        List<Block> leaves = CarImportTest.megabyteBlocks(Cid.RAW, 13);
+        Block root = parentOf(leaves.stream().map(Block::cid).toArray(Cid[]::new));
+        IpfsHttp patient = new IpfsHttp(
+                services.context(),
+                TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", api)),
+                executors,
+                Optional.empty(),
+                new SslContextFactory.Client());
+        try {
+            patient.putBlocks(Cursor.of(List.of(root))).join();
+            CompletableFuture<Void> pinned = patient.pin(Pin.of(root.cid(), PinOptions.NONE));
+            Await.until(
+                    "the pin has stalled",
+                    Duration.ofSeconds(30),
+                    () -> patient.waits(root.cid()).toSeconds() >= 2 ? "" : "not yet",
+                    () -> "");
+
+            // An add sends its blocks in several streams.
+            patient.putBlocks(Cursor.of(leaves.subList(0, 4))).join();
+            patient.putBlocks(Cursor.of(leaves.subList(4, 13))).join();
+
+            assertThat(pinned).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            patient.close();
         }
     }
 
