@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -35,8 +36,11 @@ import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
+import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
@@ -51,8 +55,8 @@ import org.pinion.spi.part.Parts;
  * Adds files: the calling thread reads and hashes, destinations store meanwhile; then every root is pinned with the peers
  * that got the blocks.
  */
-@Component(service = Adder.class)
-public final class ClusterAdder implements Adder {
+@Component(service = {Adder.class, MergingAdder.class})
+public final class ClusterAdder implements Adder, MergingAdder {
     /** More copies than anybody has peers: the allocator then names all that could hold a pin, best first. */
     private static final int MAX_RANKED = 10_000;
 
@@ -60,6 +64,7 @@ public final class ClusterAdder implements Adder {
     private final Destinations destinations;
     private final Parts parts;
     private final Part<Pinset> pinset;
+    private final Part<PinMerger> merger;
     /** For the default replication. */
     private final Part<ClusterConfig> config;
 
@@ -75,6 +80,7 @@ public final class ClusterAdder implements Adder {
         self = secrets.peerId();
         parts = new Parts(context);
         pinset = parts.of(Pinset.class);
+        merger = parts.of(PinMerger.class);
         config = parts.of(ClusterConfig.class);
         elsewhere = new Elsewhere(parts.of(IpfsBlocks.class), parts.of(IpfsSwarm.class));
         destinations = new Destinations(self, parts, executors);
@@ -91,6 +97,25 @@ public final class ClusterAdder implements Adder {
 
     @Override
     public Cid add(AddSource source, AddParams params, AddOutput output) throws IOException {
+        return add(source, params, output, pin -> await(pinset.call(cluster -> cluster.pin(pin))));
+    }
+
+    @Override
+    public Adder merging(PinMerge merge, Consumer<Cid> alreadyPinned) {
+        PinMerge recursive = new PinMerge(merge.cleared(), false);
+        return (source, params, output) -> add(source, params, output, pin -> {
+            if (pin.type() == PinType.DATA || pin.type() == PinType.META) {
+                if (await(merger.call(cluster -> cluster.merge(pin, recursive))).alreadyPinned()) {
+                    alreadyPinned.accept(pin.cid());
+                }
+            } else if (pinset.get().get(pin.cid()).isEmpty()) {
+                // The parts of sharded content that exist keep their names and holders.
+                await(pinset.call(cluster -> cluster.pin(pin)));
+            }
+        });
+    }
+
+    private Cid add(AddSource source, AddParams params, AddOutput output, Ports.Pinner pinner) throws IOException {
         check(params);
         PinOptions options =
                 params.pin().toBuilder().mode(PinMode.RECURSIVE).pinUpdate(null).build();
@@ -98,7 +123,7 @@ public final class ClusterAdder implements Adder {
                 self,
                 first -> route(Pin.of(first, options), params.local() && !params.shard()),
                 destinations,
-                this::pin,
+                pin -> pinner.pin(isEverywhere(pin.options()) ? pin.withAllocations(List.of()) : pin),
                 cid -> pinset.get().get(cid).map(Pin::type).orElse(PinType.BAD));
         LastLine lines = new LastLine(output);
         SizeRecorder recorder = sizes.now();
@@ -134,11 +159,6 @@ public final class ClusterAdder implements Adder {
             throw Roots.bad("nocopy makes no sense here: no peer of the cluster can read the client's files;"
                     + " add without it");
         }
-    }
-
-    private void pin(Pin pin) {
-        Pin wanted = isEverywhere(pin.options()) ? pin.withAllocations(List.of()) : pin;
-        await(pinset.call(cluster -> cluster.pin(wanted)));
     }
 
     /** Whether the pin goes to every peer, then and later: such pins name no peers. */

@@ -215,6 +215,11 @@ public final class RecordWriter {
 
     /** Writes one entry of the output of an add. */
     public void added(JsonGenerator out, AddOutput.Added entry) throws IOException {
+        added(out, entry, false);
+    }
+
+    /** The same, for a root that a merge may have found in the pin set. */
+    public void added(JsonGenerator out, AddOutput.Added entry, boolean alreadyPinned) throws IOException {
         out.writeStartObject();
         out.writeStringField("name", GoJson.wellFormed(entry.name()));
         out.writeFieldName("cid");
@@ -224,6 +229,9 @@ public final class RecordWriter {
         if (!legacy && !entry.allocations().isEmpty()) {
             out.writeFieldName("allocations");
             values.peers(out, entry.allocations(), false);
+        }
+        if (alreadyPinned) {
+            out.writeBooleanField("already_pinned", true);
         }
         out.writeEndObject();
     }

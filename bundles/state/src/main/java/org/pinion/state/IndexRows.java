@@ -98,6 +98,11 @@ final class IndexRows {
                 .array();
     }
 
+    /** The second in a key that starts with a time. */
+    static long secondOfTime(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(1);
+    }
+
     /** The CID in a key that starts with a time. */
     static Cid cidOfTime(byte[] key) {
         return Cid.ofBytes(Arrays.copyOfRange(key, TIME_PREFIX_BYTES, key.length));

@@ -81,7 +81,18 @@ final class PinSearch {
         if (best == null) {
             return pins.list(after).filter(query::matches);
         }
-        return best.ordered ? inOrder(best, query, after) : sorted(best, query, after);
+        return best.ordered ? inOrder(best, query, after) : pins(sortedCids(best, after), query);
+    }
+
+    /** The CIDs that can meet the conditions, in their order; null unless an index narrows them down to a few. */
+    @Nullable
+    Cursor<Cid> fewCandidates(PinQuery query, @Nullable Cid after) {
+        for (Lead lead : leads(query)) {
+            if (count(lead, maxSorted) < maxSorted) {
+                return sortedCids(lead, after);
+            }
+        }
+        return null;
     }
 
     private static List<Lead> leads(PinQuery query) {
@@ -149,7 +160,7 @@ final class PinSearch {
         return pins(store.scan(Space.INDEX, from, lead.to.get(0)).map(row -> lead.cid.apply(row.key())), query);
     }
 
-    private Cursor<Pin> sorted(Lead lead, PinQuery query, @Nullable Cid after) {
+    private Cursor<Cid> sortedCids(Lead lead, @Nullable Cid after) {
         TreeSet<Cid> cids = new TreeSet<>();
         for (int i = 0; i < lead.from.size(); i++) {
             try (Cursor<Row> cursor = store.scan(Space.INDEX, lead.from.get(i), lead.to.get(i))) {
@@ -161,7 +172,7 @@ final class PinSearch {
                 }
             }
         }
-        return pins(Cursor.of(cids), query);
+        return Cursor.of(cids);
     }
 
     /** The pins as they are now: they may have changed since the row was read. */

@@ -22,27 +22,35 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
 import org.pinion.spi.state.RemovedPins;
+import org.pinion.spi.state.SearchText;
 
 /**
  * The pin set over whatever datastore there is now. While there is none, calls wait for it as {@link Part#get} does.
  */
 @Component(
         name = "org.pinion.state",
-        service = {PinState.class, PinStateWriter.class, PinIndexes.class})
-public final class PinStateComponent implements PinState, PinStateWriter, PinIndexes, RemovedPins {
+        service = {PinState.class, PinStateWriter.class, PinIndexes.class, PinFinder.class})
+public final class PinStateComponent implements PinState, PinStateWriter, PinIndexes, PinFinder, RemovedPins {
+    /** One scan serves a page of 1,000 pins and what its reader fetches ahead. */
+    private static final int FIRST_SORTED_BATCH = 2048;
+
     private final ProtobufPinCodec codec = new ProtobufPinCodec();
     private final Parts parts;
     private final Part<Datastore> store;
+    private final Part<PinSizes> sizes;
     private volatile @Nullable Opened opened;
 
     /** The pin set of a datastore. */
@@ -53,6 +61,7 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
     public PinStateComponent(BundleContext context) {
         parts = new Parts(context);
         store = parts.of(Datastore.class);
+        sizes = parts.of(PinSizes.class);
         store.listen(() -> opened = null);
     }
 
@@ -111,6 +120,11 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
     @Override
     public Cursor<Pin> find(PinQuery query, @Nullable Cid after) {
         return pins().find(query, after);
+    }
+
+    @Override
+    public Cursor<Pin> search(PinQuery query, SearchText text, PinOrder order, PinOrder.@Nullable Position after) {
+        return pins().search(new SortedPins.Request(query, text, order, FIRST_SORTED_BATCH), after, sizes::get);
     }
 
     @Override

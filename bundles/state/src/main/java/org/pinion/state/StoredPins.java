@@ -20,13 +20,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -35,7 +38,9 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -190,6 +195,31 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
     @Override
     public Cursor<Pin> find(PinQuery query, @Nullable Cid after) {
         return search.find(query, after);
+    }
+
+    /** See {@link PinFinder#search}. */
+    Cursor<Pin> search(SortedPins.Request request, PinOrder.@Nullable Position after, Supplier<PinSizes> sizes) {
+        if (request.order().key() != PinOrder.Key.CID) {
+            return new SortedPins(this, request, after, sizes);
+        }
+        return pins(candidates(request.query(), after == null ? null : after.cid()), row -> {
+                    PinSummary summary = PinSummary.read(row.value());
+                    return summary == null || request.text().matches(row.key(), summary.name()) ? decode(row) : null;
+                })
+                .filter(request::matches);
+    }
+
+    /** Stored rows in the order of their CIDs, among which are all that meet the conditions. */
+    Cursor<Row> candidates(PinQuery query, @Nullable Cid after) {
+        Cursor<Cid> few = search.fewCandidates(query, after);
+        return few == null
+                ? rows(after)
+                : few.map(cid -> new Row(cid.bytes(), Objects.requireNonNullElse(store.get(Space.PINS, cid.bytes()), NOTHING)))
+                        .filter(row -> row.value().length > 0);
+    }
+
+    Cursor<byte[]> newestKeys(PinOrder.@Nullable Position after) {
+        return new NewestKeys(store, after);
     }
 
     @Override

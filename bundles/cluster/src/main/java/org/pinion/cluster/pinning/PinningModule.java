@@ -17,6 +17,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 
 /** Assembles this package: the {@link Pinset} service and the periodic maintenance of the pin set. */
@@ -35,6 +36,7 @@ public final class PinningModule {
 
     public void register(Registrations services) {
         services.add(Pinset.class, pinset);
+        services.add(PinMerger.class, pinset);
     }
 
     public void peerReady() {

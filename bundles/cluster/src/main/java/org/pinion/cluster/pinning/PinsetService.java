@@ -36,6 +36,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
@@ -47,8 +49,8 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinState;
 
-/** Implements {@link Pinset}: validates, allocates and writes pins, and removes them. */
-public final class PinsetService implements Pinset {
+/** Implements {@link Pinset} and {@link PinMerger}: validates, allocates and writes pins, and removes them. */
+public final class PinsetService implements Pinset, PinMerger {
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<PinState> state;
@@ -89,11 +91,41 @@ public final class PinsetService implements Pinset {
 
     private CompletionStage<Pin> pin(Pin pin, @Nullable Pin existing) {
         ClusterSettings settings = config.get().settings();
-        Pin prepared = allocator.validate(PinRules.prepare(pin, existing, settings, now()));
+        return place(PinRules.prepare(pin, existing, settings, now()), existing, settings);
+    }
+
+    private CompletionStage<Pin> place(Pin pin, @Nullable Pin existing, ClusterSettings settings) {
+        Pin prepared = allocator.validate(pin);
         if (prepared.type() == PinType.META || !prepared.allocations().isEmpty() || prepared.isEverywhere()) {
             return mover.write(prepared, existing);
         }
         return mover.write(allocator.allocate(prepared, existing, Set.of(), settings), existing);
+    }
+
+    @Override
+    public CompletionStage<Result> merge(Pin pin, PinMerge merge) {
+        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
+            ClusterSettings settings = config.get().settings();
+            PinRules.checkWritable(settings);
+            Pin existing = state.get().get(pin.cid()).orElse(null);
+            if (existing == null || existing.isExpired(now())) {
+                return pin(pin).thenApply(written -> new Result(written, false));
+            }
+            Pin merged = MergeRules.merge(pin, existing, merge, settings, now());
+            // A new name needs no allocation, so it succeeds while holders are unreachable.
+            CompletionStage<Pin> change = MergeRules.keepsPlacement(pin, merged, existing)
+                    ? writer.logPin(allocator.validate(merged).withAllocations(existing.allocations()))
+                    : place(merged, existing, settings);
+            return change.thenApply(written -> new Result(written, true));
+        });
+    }
+
+    @Override
+    public CompletionStage<Result> mergePath(String path, PinOptions options, PinMerge merge) {
+        return calls.call(() -> {
+            PinRules.checkWritable(config.get().settings());
+            return resolve(path).thenCompose(cid -> merge(Pin.of(cid, options), merge));
+        });
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.adder.AddOutput;
@@ -32,7 +33,9 @@ import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddQuery;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
+import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.PartSource;
+import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
@@ -89,11 +92,13 @@ final class AddRoutes {
                     .describedAs("One part for each file, directory or link; its filename is its path"));
 
     private final Part<Adder> adder;
+    private final Part<MergingAdder> mergingAdder;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_ADDS);
 
     AddRoutes(Parts parts, Executors executors) {
         adder = parts.of(Adder.class);
+        mergingAdder = parts.of(MergingAdder.class);
         this.executors = executors;
     }
 
@@ -102,7 +107,7 @@ final class AddRoutes {
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
                 .parameters(IMPORT_OPTIONS)
-                .parameters(CommonParameters.PIN_OPTIONS)
+                .parameters(CommonParameters.PIN_OPTIONS).parameters(MergeParameters.ALL)
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Payload.lines(Schemas.ADDED_OUTPUT))
                 .raw(this::limited));
@@ -127,13 +132,46 @@ final class AddRoutes {
                 exchange.body(), request.header("content-type").orElse(""));
         AddParams params = AddQuery.read(request, executors.clock().instant());
         boolean streamed = PinParameters.bool(request, "stream-channels", true);
+        PinMerge merge = MergeParameters.of(request);
         PartSource source = new PartSource(parts);
         try {
             source.begin();
         } catch (IOException e) {
             throw PinParameters.bad(String.valueOf(e.getMessage()));
         }
-        return streamed ? stream(exchange, source, params) : collect(exchange, source, params);
+        AddRequest call = new AddRequest(exchange, params, merge);
+        return streamed ? stream(exchange, source, call) : collect(exchange, source, call);
+    }
+
+    /** Runs one add, and reports the roots that a merge found in the pin set. */
+    private final class AddRequest {
+        private final Exchange exchange;
+        private final AddParams params;
+        private final @Nullable PinMerge merge;
+        private @Nullable Cid alreadyPinned;
+
+        AddRequest(Exchange exchange, AddParams params, @Nullable PinMerge merge) {
+            this.exchange = exchange;
+            this.params = params;
+            this.merge = merge;
+        }
+
+        void run(AddSource source, AddOutput output) throws IOException {
+            Adder chosen = merge == null ? adder.get() : mergingAdder.get().merging(merge, this::found);
+            chosen.add(source, params, output);
+        }
+
+        private void found(Cid root) {
+            if (alreadyPinned == null && !exchange.isCommitted()) {
+                exchange.header(MergeParameters.ALREADY_PINNED, "true");
+            }
+            alreadyPinned = root;
+        }
+
+        void write(JsonBuffer out, AddOutput.Added added) {
+            boolean wasPinned = alreadyPinned != null && alreadyPinned.equals(added.cid());
+            out.value(json -> out.records().added(json, added, wasPinned));
+        }
     }
 
     /**
@@ -156,11 +194,11 @@ final class AddRoutes {
     }
 
     /** The status waits for the first line: most clients see no trailer, and would take a failure for a success. */
-    private CompletionStage<Void> stream(Exchange exchange, PartSource source, AddParams params) throws IOException {
+    private CompletionStage<Void> stream(Exchange exchange, PartSource source, AddRequest call) throws IOException {
         JsonBuffer line = Replies.buffer(exchange, LINE_BYTES);
-        adder.get().add(source, params, added -> {
+        call.run(source, added -> {
             line.clear();
-            JsonRecords.added(line, added);
+            call.write(line, added);
             line.raw('\n');
             begin(exchange);
             Replies.await(exchange.write(line.view()));
@@ -181,7 +219,7 @@ final class AddRoutes {
                 .header("Connection", "close");
     }
 
-    private CompletionStage<Void> collect(Exchange exchange, PartSource source, AddParams params) throws IOException {
+    private CompletionStage<Void> collect(Exchange exchange, PartSource source, AddRequest call) throws IOException {
         JsonBuffer all = Replies.buffer(exchange, LINE_BYTES);
         AddOutput output = added -> {
             if (all.size() > MAX_BUFFERED_BYTES) {
@@ -190,11 +228,11 @@ final class AddRoutes {
                         "more than " + MAX_BUFFERED_BYTES + " bytes of output; use stream-channels=true");
             }
             all.raw(all.size() == 0 ? '[' : ',');
-            JsonRecords.added(all, added);
+            call.write(all, added);
         };
         Checked checked = new Checked(source);
         try {
-            adder.get().add(checked, params, output);
+            call.run(checked, output);
         } catch (ClusterException e) {
             // what only shows while content is added is 500 here, as clients of the reference know it
             throw checked.begun && e.code() == ErrorCode.BAD_REQUEST

@@ -34,7 +34,6 @@ import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
-import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Components.Row;
 import org.pinion.spi.cluster.PinsetImport;
@@ -162,10 +161,6 @@ final class JsonRecords {
 
     static void repoGc(JsonBuffer out, List<RepoGc> results) {
         out.value(json -> out.records().collected(json, results));
-    }
-
-    static void added(JsonBuffer out, AddOutput.Added line) {
-        out.value(json -> out.records().added(json, line));
     }
 
     static void names(JsonBuffer out, Collection<String> names) {

@@ -32,10 +32,11 @@ import org.pinion.spi.state.PinQuery;
  * Which pins of a list are wanted: conditions and a page. All of it is ours; without it lists are the reference's.
  *
  * @param query the conditions
+ * @param search the search and the order
  * @param after start behind this CID; null = from the start
  * @param limit how many at most
  */
-record Listing(PinQuery query, @Nullable Cid after, int limit) {
+record Listing(PinQuery query, SearchParameters search, @Nullable Cid after, int limit) {
     private static final int MAX_LIMIT = 1_000_000;
     private static final String META = "meta-";
 
@@ -74,6 +75,7 @@ record Listing(PinQuery query, @Nullable Cid after, int limit) {
         String after = request.parameter("after");
         return new Listing(
                 query,
+                SearchParameters.of(request),
                 after.isEmpty() ? null : PinParameters.cid(after, "parameter after invalid: "),
                 limit(request.parameter("limit")));
     }
@@ -131,9 +133,9 @@ record Listing(PinQuery query, @Nullable Cid after, int limit) {
         return new ClusterException(ErrorCode.BAD_REQUEST, message);
     }
 
-    /** Whether there are conditions. */
+    /** Whether there are conditions, a search or an order. */
     boolean selects() {
-        return !query.equals(PinQuery.ALL);
+        return !query.equals(PinQuery.ALL) || search.isUsed();
     }
 
     /** Whether a page is asked for. */

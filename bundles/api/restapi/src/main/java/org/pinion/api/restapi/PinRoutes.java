@@ -28,6 +28,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.capacity.SizeReports;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
@@ -41,7 +43,9 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.PinOrder;
 
 /** Pin set: pinning, unpinning, allocations. */
 final class PinRoutes implements AutoCloseable {
@@ -51,6 +55,8 @@ final class PinRoutes implements AutoCloseable {
     private final Semaphore readingAhead = new Semaphore(MOST_READ_AHEAD);
     private final Part<Pinset> pinset;
     private final Part<PinIndexes> indexes;
+    private final Part<PinFinder> finder;
+    private final Part<PinMerger> merger;
     private final Part<SizeReports> sizes;
     private final Executors executors;
     private final PinDispatcher dispatcher;
@@ -58,6 +64,8 @@ final class PinRoutes implements AutoCloseable {
     PinRoutes(Parts parts, Executors executors) {
         pinset = parts.of(Pinset.class);
         indexes = parts.of(PinIndexes.class);
+        finder = parts.of(PinFinder.class);
+        merger = parts.of(PinMerger.class);
         sizes = parts.of(SizeReports.class);
         this.executors = executors;
         dispatcher = new PinDispatcher(executors, this::pin);
@@ -78,6 +86,7 @@ final class PinRoutes implements AutoCloseable {
                                 ApiSchema.STRING,
                                 "Pin types, separated by commas: pin, meta-pin, clusterdag-pin, shard-pin, all"))
                         .parameters(CommonParameters.LISTING)
+                        .parameters(SearchParameters.ALL)
                         .parameters(SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.PIN))
                         .raw(this::list),
@@ -95,7 +104,7 @@ final class PinRoutes implements AutoCloseable {
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
                 .parameters(CommonParameters.HASH)
-                .parameters(CommonParameters.PIN_OPTIONS)
+                .parameters(CommonParameters.PIN_OPTIONS).parameters(MergeParameters.ALL)
                 .response(Payload.json(Schemas.PIN))
                 .raw(dispatcher));
         Parameter rest = Parameter.path("path", "A CID or name, optionally followed by a path below it");
@@ -105,7 +114,7 @@ final class PinRoutes implements AutoCloseable {
                     .tag(Tags.REFERENCE)
                     .permission(Permission.ADD)
                     .parameters(rest)
-                    .parameters(CommonParameters.PIN_OPTIONS)
+                    .parameters(CommonParameters.PIN_OPTIONS).parameters(MergeParameters.ALL)
                     .response(Payload.json(Schemas.PIN))
                     .raw(exchange -> pinPath(exchange, space)));
             endpoints.add(Endpoint.delete("UnpinPath", path, "Resolves a path and unpins its CID")
@@ -140,6 +149,12 @@ final class PinRoutes implements AutoCloseable {
 
     /** The pins that meet the conditions of a list, from its start on, without its limit. */
     Cursor<Pin> select(Listing listing) {
+        SearchParameters search = listing.search();
+        if (search.isUsed()) {
+            Cid after = listing.after();
+            PinOrder.Position start = after == null ? null : search.position(after, pinset, sizes);
+            return finder.get().search(listing.query(), search.text(), search.order(), start);
+        }
         return listing.selects()
                 ? indexes.get().find(listing.query(), listing.after())
                 : pinset.get().list(listing.after());
@@ -157,16 +172,33 @@ final class PinRoutes implements AutoCloseable {
     private CompletionStage<Void> pin(Exchange exchange) {
         Cid cid = hash(exchange);
         PinOptions options = options(exchange);
+        PinMerge merge = MergeParameters.of(exchange.request());
+        if (merge != null) {
+            return merged(exchange, merger.call(pins -> pins.merge(Pin.of(cid, options), merge)));
+        }
         return Replies.later(
                 exchange,
                 pinset.call(pins -> pins.pin(Pin.of(cid, options))),
                 (out, pin) -> JsonRecords.pin(out, pin, true));
     }
 
+    private static CompletionStage<Void> merged(Exchange exchange, CompletionStage<PinMerger.Result> merge) {
+        return merge.thenCompose(result -> {
+            if (result.alreadyPinned()) {
+                exchange.header(MergeParameters.ALREADY_PINNED, "true");
+            }
+            return Replies.document(exchange, 200, out -> JsonRecords.pin(out, result.pin(), true));
+        });
+    }
+
     /** A path that is only a CID needs no IPFS node to resolve it. */
     private CompletionStage<Void> pinPath(Exchange exchange, String space) {
         IpfsPath path = path(exchange, space);
         PinOptions options = options(exchange);
+        PinMerge merge = MergeParameters.of(exchange.request());
+        if (merge != null) {
+            return merged(exchange, merger.call(pins -> pins.mergePath(path.toString(), options, merge)));
+        }
         CompletionStage<Pin> pin = change(pins -> path.bareCid()
                 .map(cid -> pins.pin(Pin.of(cid, options)))
                 .orElseGet(() -> pins.pinPath(path.toString(), options)));

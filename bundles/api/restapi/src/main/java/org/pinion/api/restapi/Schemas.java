@@ -122,6 +122,7 @@ final class Schemas {
             .optionalField("bytes", INTEGER)
             .optionalField("size", INTEGER)
             .optionalField("allocations", arrayOf(PEER_ID))
+            .optionalField("already_pinned", BOOLEAN)
             .named("AddedOutput");
     static final ApiSchema METRIC = OBJECT.field("name", STRING)
             .field("peer", PEER_ID)

@@ -104,6 +104,7 @@ final class StatusRoutes {
                                         ApiSchema.STRING,
                                         "Only these CIDs, separated by commas; other filters are ignored"))
                         .parameters(CommonParameters.LISTING)
+                        .parameters(SearchParameters.ALL)
                         .parameters(SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::all),
