@@ -71,7 +71,9 @@ final class SortedPins implements Cursor<Pin> {
         this.sizes = sizes;
         batchSize = request.firstBatch();
         missesLeft = batchSize;
-        last = after == null ? null : key(after.number(), after.name(), after.cid().bytes());
+        last = after == null
+                ? null
+                : key(after.number(), after.name(), after.cid().bytes());
         newest = request.order().equals(PinOrder.NEWEST_FIRST) ? pins.newestKeys(after) : null;
     }
 
@@ -98,7 +100,8 @@ final class SortedPins implements Cursor<Pin> {
                 close();
                 break;
             }
-            SortKey key = key(IndexRows.secondOfTime(row), "", IndexRows.cidOfTime(row).bytes());
+            SortKey key = key(
+                    IndexRows.secondOfTime(row), "", IndexRows.cidOfTime(row).bytes());
             last = key;
             Pin pin = matching(key);
             if (pin != null) {

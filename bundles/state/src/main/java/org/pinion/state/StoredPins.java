@@ -214,7 +214,8 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
         Cursor<Cid> few = search.fewCandidates(query, after);
         return few == null
                 ? rows(after)
-                : few.map(cid -> new Row(cid.bytes(), Objects.requireNonNullElse(store.get(Space.PINS, cid.bytes()), NOTHING)))
+                : few.map(cid -> new Row(
+                                cid.bytes(), Objects.requireNonNullElse(store.get(Space.PINS, cid.bytes()), NOTHING)))
                         .filter(row -> row.value().length > 0);
     }
 

@@ -42,7 +42,9 @@ import org.pinion.spi.state.SearchText;
 
 /** Compares searches with a sorted list in memory. The batches are tiny, so every list takes several scans. */
 class SortedPinsTest implements PinSizes {
-    private static final String[] NAMES = {"", "alpha", "Beta", "beta", "Company Website", "Ärger", "x".repeat(300) + "tail"};
+    private static final String[] NAMES = {
+        "", "alpha", "Beta", "beta", "Company Website", "Ärger", "x".repeat(300) + "tail"
+    };
 
     private final MemoryStore store = new MemoryStore();
     private final StoredPins pins = StoredPins.open(store, new ProtobufPinCodec());
@@ -54,7 +56,13 @@ class SortedPinsTest implements PinSizes {
         WriteBatch batch = new WriteBatch();
         for (int i = 0; i < count; i++) {
             // One crowded second, a dense hour, scattered years, and pins without a time.
-            long[] seconds = {1_700_000_000, 1_700_000_000, 1_800_000_000L + random.nextInt(3600), 1L + random.nextInt(2_000_000_000), 0};
+            long[] seconds = {
+                1_700_000_000,
+                1_700_000_000,
+                1_800_000_000L + random.nextInt(3600),
+                1L + random.nextInt(2_000_000_000),
+                0
+            };
             long second = seconds[random.nextInt(seconds.length)];
             Pin pin = new Pin(
                     Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {(byte) (i >> 8), (byte) i})),
@@ -96,14 +104,19 @@ class SortedPinsTest implements PinSizes {
     private List<Pin> expected(SortedPins.Request request) {
         PinOrder order = request.order();
         Comparator<Pin> byValue = switch (order.key()) {
-            case CID -> (a, b) -> 0;
+            case CID -> Comparator.comparing(Pin::cid);
             case NAME -> Comparator.comparing(pin -> pin.options().name().toLowerCase(Locale.ROOT));
-            case CREATED, SIZE -> Comparator.comparingLong(pin -> position(pin, order).number());
+            case CREATED, SIZE ->
+                Comparator.comparingLong(pin -> position(pin, order).number());
         };
         return all.stream()
                 .filter(request.query()::matches)
-                .filter(pin -> pin.options().name().toLowerCase(Locale.ROOT).contains(request.text().text()))
-                .sorted((order.reverse() ? byValue.reversed() : byValue).thenComparing(Pin::cid))
+                .filter(pin -> pin.options()
+                        .name()
+                        .toLowerCase(Locale.ROOT)
+                        .contains(request.text().text()))
+                .sorted((order.reverse() && order.key() != PinOrder.Key.CID ? byValue.reversed() : byValue)
+                        .thenComparing(Pin::cid))
                 .toList();
     }
 
@@ -121,7 +134,9 @@ class SortedPinsTest implements PinSizes {
     void pagesOfEverySearchAndOrderAddUpToTheSortedList() {
         fill(900);
         List<PinQuery> queries = List.of(
-                PinQuery.ALL, PinQuery.ALL.withMetadata(Map.of("k", "v1")), PinQuery.ALL.withTypes(Set.of(PinType.DATA)));
+                PinQuery.ALL,
+                PinQuery.ALL.withMetadata(Map.of("k", "v1")),
+                PinQuery.ALL.withTypes(Set.of(PinType.DATA)));
         for (PinOrder.Key key : PinOrder.Key.values()) {
             for (PinOrder order : List.of(new PinOrder(key, false), new PinOrder(key, true))) {
                 for (String text : List.of("", "website", "rare", "tail", "nothing")) {

@@ -48,7 +48,8 @@ final class MergeRules {
                     existing.cid() + " is sharded content, whose replication and placement a merge cannot change;"
                             + " add the content again without merge=true");
         }
-        // Holders report their copies by creation time, and the copy of a direct pin must not count for a recursive one.
+        // Holders report their copies by creation time, and the copy of a direct pin must not count for a recursive
+        // one.
         Instant created = existing.timestamp();
         return created == null || depth != existing.maxDepth() ? merged : merged.withTimestamp(created);
     }

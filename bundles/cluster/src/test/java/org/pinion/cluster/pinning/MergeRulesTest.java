@@ -84,8 +84,10 @@ class MergeRulesTest {
         merge(PinOptions.builder().name("new").metadata(Map.of("b", "3")));
 
         assertThat(pinset.get(cid(1)))
-                .contains(before.withOptions(
-                        full.toBuilder().name("new").metadata(Map.of("a", "1", "b", "3")).build()));
+                .contains(before.withOptions(full.toBuilder()
+                        .name("new")
+                        .metadata(Map.of("a", "1", "b", "3"))
+                        .build()));
     }
 
     @Test
@@ -103,13 +105,20 @@ class MergeRulesTest {
     void onlyNamedOptionsAreCleared() {
         pinned(Pin.of(cid(1), full));
 
-        PinOptions after = merge(PinOptions.builder(), "name", "expire-at", "meta-a").pin().options();
+        PinOptions after =
+                merge(PinOptions.builder(), "name", "expire-at", "meta-a").pin().options();
 
-        assertThat(after).isEqualTo(PinOptions.builder().replication(2, 2).metadata(Map.of("b", "2")).build());
-        Pin reset = merge(PinOptions.builder().metadata(Map.of("c", "4")), "meta", "replication").pin();
+        assertThat(after)
+                .isEqualTo(PinOptions.builder()
+                        .replication(2, 2)
+                        .metadata(Map.of("b", "2"))
+                        .build());
+        Pin reset = merge(PinOptions.builder().metadata(Map.of("c", "4")), "meta", "replication")
+                .pin();
         assertThat(reset.options().metadata()).isEqualTo(Map.of("c", "4"));
         assertThat(reset.isEverywhere()).isTrue();
-        assertThatThrownBy(() -> merge(PinOptions.builder(), "colour")).hasMessageContaining("\"colour\" is not one of");
+        assertThatThrownBy(() -> merge(PinOptions.builder(), "colour"))
+                .hasMessageContaining("\"colour\" is not one of");
     }
 
     @Test
@@ -117,7 +126,8 @@ class MergeRulesTest {
         pinned(Pin.of(cid(1), PinOptions.builder().mode(PinMode.DIRECT).build()));
         assertThat(merge(PinOptions.builder().name("x")).pin().maxDepth()).isZero();
 
-        Pin recursive = Fakes.now(pinset.merge(Pin.of(cid(1), PinOptions.NONE), new PinMerge(Set.of(), false))).pin();
+        Pin recursive = Fakes.now(pinset.merge(Pin.of(cid(1), PinOptions.NONE), new PinMerge(Set.of(), false)))
+                .pin();
 
         assertThat(recursive.maxDepth()).isEqualTo(-1);
         assertThat(recursive.timestamp()).isAfter(created);
@@ -129,6 +139,7 @@ class MergeRulesTest {
 
         assertThat(merge(PinOptions.builder().name("new")).pin())
                 .isEqualTo(meta.withOptions(full.toBuilder().name("new").build()));
-        assertThatThrownBy(() -> merge(PinOptions.builder().replication(3, 3))).hasMessageContaining("is sharded content");
+        assertThatThrownBy(() -> merge(PinOptions.builder().replication(3, 3)))
+                .hasMessageContaining("is sharded content");
     }
 }

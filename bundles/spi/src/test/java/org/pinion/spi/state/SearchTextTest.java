@@ -65,7 +65,8 @@ class SearchTextTest {
     void wholeCidMatchesInAnyVersionAndBase() {
         Cid v1 = Cid.v0(HASH).toV1();
         assertThat(finds(v1.toString('k'), "")).isTrue();
-        assertThat(SearchText.of(Cid.v0(HASH).toString()).matches(v1.bytes(), "")).isTrue();
+        assertThat(SearchText.of(Cid.v0(HASH).toString()).matches(v1.bytes(), ""))
+                .isTrue();
         assertThat(finds(Cid.v1(Cid.RAW, HASH).toString(), "")).isFalse();
         assertThat(finds(v1 + "aaaa", "")).isFalse();
     }

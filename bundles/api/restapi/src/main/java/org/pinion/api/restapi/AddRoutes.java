@@ -22,6 +22,7 @@ import static org.pinion.spi.endpoint.Parameter.query;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +108,8 @@ final class AddRoutes {
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
                 .parameters(IMPORT_OPTIONS)
-                .parameters(CommonParameters.PIN_OPTIONS).parameters(MergeParameters.ALL)
+                .parameters(CommonParameters.PIN_OPTIONS)
+                .parameters(MergeParameters.ALL)
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Payload.lines(Schemas.ADDED_OUTPUT))
                 .raw(this::limited));
@@ -169,7 +171,7 @@ final class AddRoutes {
         }
 
         void write(JsonBuffer out, AddOutput.Added added) {
-            boolean wasPinned = alreadyPinned != null && alreadyPinned.equals(added.cid());
+            boolean wasPinned = alreadyPinned != null && Objects.equals(alreadyPinned, added.cid());
             out.value(json -> out.records().added(json, added, wasPinned));
         }
     }

@@ -36,7 +36,8 @@ import org.pinion.spi.state.PinQuery;
  * @param after start behind this CID; null = from the start
  * @param limit how many at most
  */
-record Listing(PinQuery query, SearchParameters search, @Nullable Cid after, int limit) {
+record Listing(
+        PinQuery query, SearchParameters search, @Nullable Cid after, int limit) {
     private static final int MAX_LIMIT = 1_000_000;
     private static final String META = "meta-";
 

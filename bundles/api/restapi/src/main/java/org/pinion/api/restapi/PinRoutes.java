@@ -104,7 +104,8 @@ final class PinRoutes implements AutoCloseable {
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
                 .parameters(CommonParameters.HASH)
-                .parameters(CommonParameters.PIN_OPTIONS).parameters(MergeParameters.ALL)
+                .parameters(CommonParameters.PIN_OPTIONS)
+                .parameters(MergeParameters.ALL)
                 .response(Payload.json(Schemas.PIN))
                 .raw(dispatcher));
         Parameter rest = Parameter.path("path", "A CID or name, optionally followed by a path below it");
@@ -114,7 +115,8 @@ final class PinRoutes implements AutoCloseable {
                     .tag(Tags.REFERENCE)
                     .permission(Permission.ADD)
                     .parameters(rest)
-                    .parameters(CommonParameters.PIN_OPTIONS).parameters(MergeParameters.ALL)
+                    .parameters(CommonParameters.PIN_OPTIONS)
+                    .parameters(MergeParameters.ALL)
                     .response(Payload.json(Schemas.PIN))
                     .raw(exchange -> pinPath(exchange, space)));
             endpoints.add(Endpoint.delete("UnpinPath", path, "Resolves a path and unpins its CID")

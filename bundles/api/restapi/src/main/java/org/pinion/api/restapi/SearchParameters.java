@@ -38,7 +38,8 @@ import org.pinion.spi.state.SearchText;
  * @param order how to sort
  * @param afterValue what the last pin of the previous page was sorted by; null if the request does not say
  */
-record SearchParameters(SearchText text, PinOrder order, @Nullable String afterValue) {
+record SearchParameters(
+        SearchText text, PinOrder order, @Nullable String afterValue) {
     private static final String AFTER_VALUE = "after-value";
 
     static final List<Parameter> ALL = List.of(

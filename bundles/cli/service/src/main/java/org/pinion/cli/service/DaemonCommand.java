@@ -101,7 +101,8 @@ final class DaemonCommand implements Callable<Integer> {
         Path folder = program.folder();
         if (!Files.isDirectory(folder)) {
             throw new CommandFailed("loading configurations: open " + folder.resolve("service.json")
-                    + ": no such file or directory; make one with: ipfs-cluster-service --config " + folder + " init");
+                    + ": no such file or directory; make one with: ipfs-cluster-service --config " + folder
+                    + " init --ipfs embedded (omit --ipfs embedded to use Kubo)");
         }
         return Daemon.run(program.surroundings, ServiceCommand.NAME, folder, flags);
     }

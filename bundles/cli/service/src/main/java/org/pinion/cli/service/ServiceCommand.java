@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
             "",
             "Before the first start, create a configuration with",
             "",
-            "   $ ipfs-cluster-service init",
+            "   $ ipfs-cluster-service init --ipfs embedded",
             "",
-            "and start the peer with",
+            "or omit --ipfs embedded to use a Kubo daemon. Then start the peer with",
             "",
             "   $ ipfs-cluster-service daemon",
             "",
@@ -87,6 +87,17 @@ final class ServiceCommand {
     /** The peer's folder, absolute. */
     Path folder() {
         return surroundings.folder(config, ".ipfs-cluster");
+    }
+
+    /** The lines with which {@code init} ends. */
+    String nextStep(boolean needsKubo) {
+        String folder = folder().toString();
+        String quoted = folder.matches("[\\w/.:@+-]+") ? folder : "'" + folder.replace("'", "'\\''") + "'";
+        String daemon = "    " + NAME + (config == null ? "" : " --config " + quoted) + " daemon\n";
+        return needsKubo
+                ? "\nThis peer stores its content in Kubo; init --ipfs embedded makes one that needs no Kubo.\n"
+                        + "Next, start Kubo (ipfs daemon), and then the peer:\n" + daemon
+                : "\nNext, start the peer:\n" + daemon;
     }
 
     /** The value of {@code --loglevel} with everything that stands for it. */
