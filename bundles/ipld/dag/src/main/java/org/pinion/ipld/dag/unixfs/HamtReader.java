@@ -31,30 +31,11 @@ final class HamtReader {
         this.nodes = nodes;
     }
 
-    void forEach(NodeReader.Node root, UnixFsReader.EntryVisitor visitor) throws IOException {
-        visit(root, bitsPerLevel(root), 0, visitor);
-    }
-
-    private void visit(NodeReader.Node shard, int bits, int usedBits, UnixFsReader.EntryVisitor visitor)
-            throws IOException {
-        int prefix = prefixChars(bits);
-        for (PbLink link : shard.links()) {
-            String name = link.name();
-            if (name.length() > prefix) {
-                visitor.entry(new DirectoryEntry(name.substring(prefix), link.cid(), link.tsize()));
-            } else {
-                visit(child(shard, link, bits, usedBits), bits, usedBits + bits, visitor);
-            }
-        }
-    }
-
     Optional<Cid> find(NodeReader.Node root, String name) throws IOException {
-        long hash = Murmur3.hash64(name.getBytes(StandardCharsets.UTF_8));
         int bits = bitsPerLevel(root);
         NodeReader.Node shard = root;
         for (int usedBits = 0; ; usedBits += bits) {
-            int slot = (int) (hash << usedBits >>> (Long.SIZE - bits));
-            String prefix = String.format(Locale.ROOT, "%0" + prefixChars(bits) + "X", slot);
+            String prefix = slotPrefix(name, bits, usedBits);
             Optional<PbLink> found = inSlot(shard.links(), prefix);
             if (found.isEmpty()) {
                 return Optional.empty();
@@ -67,6 +48,14 @@ final class HamtReader {
         }
     }
 
+    /** How the name of the link begins that leads to an entry, in a shard below {@code usedBits} bits of the hash. */
+    static String slotPrefix(String name, int bits, int usedBits) {
+        long hash = Murmur3.hash64(name.getBytes(StandardCharsets.UTF_8));
+        String digits =
+                Long.toHexString(hash << usedBits >>> (Long.SIZE - bits)).toUpperCase(Locale.ROOT);
+        return "0".repeat(prefixChars(bits) - digits.length()) + digits;
+    }
+
     private static Optional<PbLink> inSlot(List<PbLink> links, String prefix) {
         for (PbLink link : links) {
             if (link.name().startsWith(prefix)) {
@@ -76,7 +65,7 @@ final class HamtReader {
         return Optional.empty();
     }
 
-    private NodeReader.Node child(NodeReader.Node parent, PbLink link, int bits, int usedBits) throws IOException {
+    NodeReader.Node child(NodeReader.Node parent, PbLink link, int bits, int usedBits) throws IOException {
         if (link.name().length() < prefixChars(bits)) {
             throw new IOException(
                     "HAMT node " + parent.cid() + " has a link with the short name \"" + link.name() + "\"");
@@ -96,7 +85,7 @@ final class HamtReader {
         return child;
     }
 
-    private static int bitsPerLevel(NodeReader.Node shard) throws IOException {
+    static int bitsPerLevel(NodeReader.Node shard) throws IOException {
         long fanout = shard.message().fanout();
         if (fanout < 8 || fanout > MAX_FANOUT || Long.bitCount(fanout) != 1) {
             throw new IOException("HAMT node " + shard.cid() + " has a fan-out of " + fanout
@@ -110,7 +99,7 @@ final class HamtReader {
     }
 
     /** Hexadecimal digits of the highest slot. */
-    private static int prefixChars(int bits) {
+    static int prefixChars(int bits) {
         return (bits + 3) / 4;
     }
 }

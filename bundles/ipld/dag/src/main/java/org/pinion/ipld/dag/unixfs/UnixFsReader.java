@@ -121,18 +121,26 @@ public final class UnixFsReader {
 
     /** Visits the entries of a directory of either kind; those of a HAMT come in the order of their hashes. */
     public void forEachEntry(Cid directory, EntryVisitor visitor) throws IOException {
-        NodeReader.Node node = nodes.node(directory);
-        switch (node.message().type()) {
-            case DIRECTORY -> {
-                for (PbLink link : node.links()) {
-                    visitor.entry(new DirectoryEntry(link.name(), link.cid(), link.tsize()));
-                }
-            }
-            case HAMT_SHARD -> new HamtReader(nodes).forEach(node, visitor);
-            case RAW, FILE, METADATA, SYMLINK ->
-                throw new IOException(
-                        directory + " is not a directory: " + node.message().type());
+        DirectoryIterator entries = entries(directory);
+        for (DirectoryEntry entry = entries.next(); entry != null; entry = entries.next()) {
+            visitor.entry(entry);
         }
+    }
+
+    /** Opens a directory of either kind at its first entry. */
+    public DirectoryIterator entries(Cid directory) throws IOException {
+        return new DirectoryIterator(nodes, directory);
+    }
+
+    /**
+     * Opens a directory behind one of its entries, for reading it in pages.
+     *
+     * @throws NoSuchEntryException if it has no entry of that name
+     */
+    public DirectoryIterator entriesAfter(Cid directory, String name) throws IOException {
+        DirectoryIterator entries = entries(directory);
+        entries.skipPast(name);
+        return entries;
     }
 
     /**
