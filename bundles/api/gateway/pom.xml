@@ -33,13 +33,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
-    <!-- the table of file extensions; bnd.bnd puts it into the bundle -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>mime-db</artifactId>
-      <version>${mimedb.version}</version>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.server</artifactId>

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
@@ -32,13 +33,10 @@ import org.pinion.ipld.multiformats.Multihash;
  * ones are prefetched; {@link #close} cancels those fetches. For one thread.
  */
 public final class BlockFetcher implements BlockSource, AutoCloseable {
-    /** Prefetches in flight. A block has at most 2 MiB, usually 256 KiB. */
-    private static final int MAX_AHEAD = 16;
-
     private static final int MAX_UPCOMING = 20_000;
     private static final byte DAG_PB_DATA_TAG = 0x0a;
 
-    private final EmbeddedNode node;
+    private final BlockOrigin origin;
     private final RequestDeadline deadline;
     private final boolean offline;
     private final Map<Cid, CompletableFuture<byte[]>> ahead = new LinkedHashMap<>();
@@ -47,13 +45,31 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
 
     /** With {@code offline}, a block that is not stored locally is a {@link KuboApiException}. */
     public BlockFetcher(EmbeddedNode node, RequestDeadline deadline, boolean offline) {
-        this.node = node;
+        this(new NodeOrigin(node), deadline, offline);
+    }
+
+    /** Reads from another origin than the embedded node. */
+    public BlockFetcher(BlockOrigin origin, RequestDeadline deadline) {
+        this(origin, deadline, false);
+    }
+
+    private BlockFetcher(BlockOrigin origin, RequestDeadline deadline, boolean offline) {
+        this.origin = origin;
         this.deadline = deadline;
         this.offline = offline;
     }
 
     @Override
     public byte[] get(Cid cid) throws IOException {
+        return read(cid, true);
+    }
+
+    /** Reads a block whose children will not be read, so that its siblings are prefetched instead of them. */
+    public byte[] getWithoutChildren(Cid cid) {
+        return read(cid, false);
+    }
+
+    private byte[] read(Cid cid, boolean withChildren) {
         deadline.step();
         // Every walk reads its blocks here, so it stops when its client disconnects, even while it writes nothing.
         deadline.left();
@@ -64,12 +80,14 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         if (inOrder) {
             skipTo(cid);
         }
-        byte[] data = node.blocks().get(cid);
+        byte[] data = origin.readLocal(cid);
         if (data == null) {
             data = fetch(cid);
         }
         if (!offline) {
-            expect(cid, data);
+            if (withChildren) {
+                expect(cid, data);
+            }
             if (inOrder) {
                 fetchAhead();
             }
@@ -83,9 +101,9 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         }
         CompletableFuture<byte[]> want = ahead.remove(cid);
         if (want == null) {
-            want = node.fetching().getBlock(cid);
+            want = origin.fetch(cid);
         }
-        return EmbeddedNode.await(want, deadline);
+        return origin.await(cid, want, deadline);
     }
 
     private void skipTo(Cid cid) {
@@ -125,13 +143,14 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
 
     private void fetchAhead() {
         ahead.values().removeIf(want -> want.isDone() && want.isCompletedExceptionally());
+        int limit = origin.maxPrefetches();
         int looked = 0;
         for (Cid next : upcoming) {
-            if (ahead.size() >= MAX_AHEAD || looked++ >= MAX_AHEAD) {
+            if (ahead.size() >= limit || looked++ >= limit) {
                 return;
             }
-            if (!ahead.containsKey(next) && !node.blocks().contains(next)) {
-                ahead.put(next, node.fetching().getBlock(next));
+            if (!ahead.containsKey(next) && !origin.isLocal(next)) {
+                ahead.put(next, origin.fetch(next));
             }
         }
     }
@@ -140,5 +159,22 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     public void close() {
         ahead.values().forEach(want -> want.cancel(false));
         ahead.clear();
+    }
+
+    private record NodeOrigin(EmbeddedNode node) implements BlockOrigin {
+        @Override
+        public byte @Nullable [] readLocal(Cid cid) {
+            return node.blocks().get(cid);
+        }
+
+        @Override
+        public boolean isLocal(Cid cid) {
+            return node.blocks().contains(cid);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> fetch(Cid cid) {
+            return node.fetching().getBlock(cid);
+        }
     }
 }

@@ -12,11 +12,11 @@
  * limitations under the License.
  */
 /**
- * What the gateway and the Kubo RPC API share: access to the embedded IPFS node within the deadline of a request, and
- * responses in Kubo's formats. A library without components.
+ * What the gateway, the Kubo RPC API and the content endpoints share: reading blocks within the deadline of a request,
+ * media types, responses with ranges, and Kubo's formats. A library without components.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.api.common;
 

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.ByteRange;
+import org.pinion.api.common.ContentSniffer;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;

@@ -36,6 +36,7 @@ import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
@@ -203,7 +204,7 @@ public final class GatewayApi implements HttpApi {
                 new GatewayRequest(exchange, blocks, local, probe ? LookupCache.NONE : cache, deadline.epochSeconds())
                         .answer();
             }
-        } catch (GatewayException e) {
+        } catch (HttpStatusException e) {
             refuse(exchange, e.status(), e);
         } catch (ClientGoneException e) {
             throw e.toClusterException();

@@ -22,6 +22,7 @@ import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
+import org.pinion.spi.endpoint.HttpStatusException;
 
 /** The content path of a gateway request, {@code /ipfs/<cid>/name/name}, with failures as HTTP statuses. */
 final class GatewayPath {
@@ -34,10 +35,10 @@ final class GatewayPath {
      */
     GatewayPath(String decoded) {
         if ((decoded + "/").startsWith(IpfsPath.Namespace.IPNS.prefix())) {
-            throw new GatewayException(501, EmbeddedNode.NO_IPNS);
+            throw new HttpStatusException(501, EmbeddedNode.NO_IPNS);
         }
         if (!(decoded + "/").startsWith(IpfsPath.Namespace.IPFS.prefix())) {
-            throw new GatewayException(404, "404 page not found");
+            throw new HttpStatusException(404, "404 page not found");
         }
         text = IpfsPath.normalize(decoded);
         try {
@@ -51,19 +52,19 @@ final class GatewayPath {
             }
             path = IpfsPath.parse(text);
         } catch (InvalidPathException e) {
-            throw new GatewayException(400, String.valueOf(e.getMessage()));
+            throw new HttpStatusException(400, String.valueOf(e.getMessage()));
         }
     }
 
-    private static GatewayException invalid(String path, String reason) {
-        return new GatewayException(400, "invalid path \"" + path + "\": " + reason);
+    private static HttpStatusException invalid(String path, String reason) {
+        return new HttpStatusException(400, "invalid path \"" + path + "\": " + reason);
     }
 
     ResolvedPath resolve(BlockSource blocks) throws IOException {
         try {
             return KuboCodecs.resolver(blocks).resolve(path);
         } catch (NoSuchEntryException e) {
-            throw new GatewayException(404, "failed to resolve " + text + ": " + e.getMessage());
+            throw new HttpStatusException(404, "failed to resolve " + text + ": " + e.getMessage());
         }
     }
 

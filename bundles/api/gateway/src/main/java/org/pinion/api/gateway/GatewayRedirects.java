@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.api.common.Exchanges;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
 /** Redirects gateway requests to their canonical URL. */
@@ -62,12 +63,12 @@ final class GatewayRedirects {
     private static String contentPath(String uri) {
         Matcher parts = IPFS_URI.matcher(uri);
         if (!parts.matches()) {
-            throw new GatewayException(400, "uri query parameter scheme must be ipfs or ipns");
+            throw new HttpStatusException(400, "uri query parameter scheme must be ipfs or ipns");
         }
         try {
             return new URI("/" + parts.group(1) + "/" + parts.group(2)).toASCIIString();
         } catch (URISyntaxException e) {
-            throw new GatewayException(400, "uri query parameter: " + e.getMessage());
+            throw new HttpStatusException(400, "uri query parameter: " + e.getMessage());
         }
     }
 

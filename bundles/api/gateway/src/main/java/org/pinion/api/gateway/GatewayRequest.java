@@ -25,6 +25,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.ByteRange;
+import org.pinion.api.common.ContentResponse;
+import org.pinion.api.common.MediaTypes;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.tar.UnixFsTar;
@@ -36,10 +39,16 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
 /** One request for content under {@code /ipfs/}: chooses the representation and sends it. For one thread. */
 final class GatewayRequest {
+    private static final String IMMUTABLE = "public, max-age=29030400, immutable";
+
+    /** For generated pages, which change with the gateway's version. */
+    private static final String ONE_WEEK = "public, max-age=604800, stale-while-revalidate=2678400";
+
     /** Part of the ETag of generated pages; change it with their markup. */
     private static final String PAGE_VERSION = "pinion2";
 
@@ -78,7 +87,7 @@ final class GatewayRequest {
         if (request.header("service-worker").orElse("").equals("script")
                 && GatewayRedirects.rawPath(request).matches("/ipfs/[^/]+")) {
             // The service worker of one root would intercept the requests for all other roots under /ipfs/.
-            throw new GatewayException(400, "navigator.serviceWorker: registration is not allowed for this scope");
+            throw new HttpStatusException(400, "navigator.serviceWorker: registration is not allowed for this scope");
         }
         this.format = ResponseFormat.of(request);
         contentLocation(exchange, format);
@@ -120,24 +129,24 @@ final class GatewayRequest {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    private GatewayResponse response(String etag, String cacheControl, @Nullable Instant modified) {
-        return new GatewayResponse(exchange, etag, cacheControl, modified)
+    private ContentResponse response(String etag, String cacheControl, @Nullable Instant modified) {
+        return new ContentResponse(exchange, etag, cacheControl, modified)
                 .header("X-Ipfs-Path", path.text().replace('\r', ' ').replace('\n', ' '))
                 .header(
                         "X-Ipfs-Roots",
                         resolved.blocks().stream().map(Cid::toString).collect(Collectors.joining(",")));
     }
 
-    private GatewayResponse response(String etag) {
-        return response(etag, GatewayResponse.IMMUTABLE, null);
+    private ContentResponse response(String etag) {
+        return response(etag, IMMUTABLE, null);
     }
 
-    private static GatewayResponse typed(GatewayResponse response, ResponseFormat.Kind kind) {
+    private static ContentResponse typed(ContentResponse response, ResponseFormat.Kind kind) {
         return response.header("Content-Type", kind.mediaType()).header("X-Content-Type-Options", "nosniff");
     }
 
     private void raw(Cid cid) throws IOException {
-        GatewayResponse response = response("\"" + cid + ".raw\"");
+        ContentResponse response = response("\"" + cid + ".raw\"");
         if (!response.sendIfNotModified()) {
             typed(response, ResponseFormat.Kind.RAW)
                     .disposition(true, cid + ".bin")
@@ -146,7 +155,7 @@ final class GatewayRequest {
     }
 
     private void car(Cid end) throws IOException {
-        GatewayResponse response = response("W/\"" + end + ".car."
+        ContentResponse response = response("W/\"" + end + ".car."
                 + Integer.toHexString(Objects.hash(
                         path.names(), format.order(), format.dups(), format.scope(), format.from(), format.to()))
                 + "\"");
@@ -164,7 +173,7 @@ final class GatewayRequest {
     }
 
     private void tar(Cid cid) throws IOException {
-        GatewayResponse response = response("W/\"" + cid + ".x-tar\"");
+        ContentResponse response = response("W/\"" + cid + ".x-tar\"");
         if (response.sendIfNotModified()) {
             return;
         }
@@ -173,7 +182,7 @@ final class GatewayRequest {
             try {
                 UnixFsTar.write(reader, cid, cid.toString(), out, now);
             } catch (UnsafeEntryException e) {
-                throw new GatewayException(422, String.valueOf(e.getMessage()));
+                throw new HttpStatusException(422, String.valueOf(e.getMessage()));
             }
         });
     }
@@ -188,11 +197,11 @@ final class GatewayRequest {
         }
         refuseValueInsideBlock();
         if (own == null || (plain ? own.isJson() != kind.isJson() : own != kind)) {
-            throw new GatewayException(
+            throw new HttpStatusException(
                     plain ? 400 : 406,
                     "block " + cid + " is not " + kind.parameter() + "; fetch it with format=raw and convert it");
         }
-        GatewayResponse response = response("\"" + cid + "." + kind.parameter() + "\"");
+        ContentResponse response = response("\"" + cid + "." + kind.parameter() + "\"");
         if (!response.sendIfNotModified()) {
             typed(response, kind)
                     .disposition(!kind.isJson(), cid + (kind.isJson() ? ".json" : ".cbor"))
@@ -202,7 +211,7 @@ final class GatewayRequest {
 
     private void refuseValueInsideBlock() {
         if (!resolved.remainder().isEmpty()) {
-            throw new GatewayException(
+            throw new HttpStatusException(
                     501,
                     path.text() + " ends inside a block: reading IPLD Kinds other than Links (CBOR Tag 42) is not"
                             + " implemented; fetch the whole block");
@@ -240,12 +249,12 @@ final class GatewayRequest {
     }
 
     /** Adds {@code Content-Disposition} if the query asks for a download or a name. */
-    private GatewayResponse named(GatewayResponse response, String name) {
+    private ContentResponse named(ContentResponse response, String name) {
         return isDownload() || !request.parameter("filename").isEmpty() ? response.disposition(false, name) : response;
     }
 
     private void bytes(Cid cid, String type, byte[] data) throws IOException {
-        GatewayResponse response = response("\"" + cid + "\"");
+        ContentResponse response = response("\"" + cid + "\"");
         if (!response.sendIfNotModified()) {
             named(response, cid + ".bin").header("Content-Type", type).send(data);
         }
@@ -255,9 +264,9 @@ final class GatewayRequest {
     private void file(Cid cid, Cid shownAs, UnixFsStat stat, String name) throws IOException {
         UnixFsNode.Mtime mtime = stat.mtime();
         long seconds = mtime == null ? 0 : mtime.seconds();
-        GatewayResponse response = response(
+        ContentResponse response = response(
                 "\"" + shownAs + "\"",
-                GatewayResponse.IMMUTABLE,
+                IMMUTABLE,
                 seconds > 0 && seconds <= LATEST_SECONDS ? Instant.ofEpochSecond(seconds) : null);
         if (response.sendIfNotModified()) {
             return;
@@ -319,9 +328,8 @@ final class GatewayRequest {
         }
     }
 
-    private void page(String kind, Cid cid, GatewayResponse.Content content) throws IOException {
-        GatewayResponse response =
-                response("\"" + kind + "-" + PAGE_VERSION + "_CID-" + cid + "\"", GatewayResponse.ONE_WEEK, null);
+    private void page(String kind, Cid cid, ContentResponse.Content content) throws IOException {
+        ContentResponse response = response("\"" + kind + "-" + PAGE_VERSION + "_CID-" + cid + "\"", ONE_WEEK, null);
         if (!response.sendIfNotModified()) {
             response.header("Content-Type", MediaTypes.HTML)
                     .header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")

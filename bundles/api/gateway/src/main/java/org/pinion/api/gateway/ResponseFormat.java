@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HeaderValue;
 
@@ -108,7 +109,7 @@ record ResponseFormat(
                     .orElse(Kind.FILES);
         }
         if (wanted.equals("ipns-record")) {
-            throw new GatewayException(400, "format ipns-record needs an /ipns path");
+            throw new HttpStatusException(400, "format ipns-record needs an /ipns path");
         }
         boolean negotiated = kind == Kind.FILES;
         for (String header : request.headers().getOrDefault("accept", List.of())) {
@@ -122,7 +123,7 @@ record ResponseFormat(
                 if (accepted != null && (kind == accepted || negotiated)) {
                     return of(accepted, request, value.parameters(), negotiated);
                 } else if (accepted == null && type.startsWith("application/vnd.ip") && negotiated) {
-                    throw new GatewayException(400, "unsupported response format requested: " + type);
+                    throw new HttpStatusException(400, "unsupported response format requested: " + type);
                 }
             }
         }
@@ -140,20 +141,20 @@ record ResponseFormat(
     private static ResponseFormat car(Exchange.Request request, Map<String, String> accepted, boolean chosen) {
         String version = parameter(request, "car-version", accepted.getOrDefault("version", "1"));
         if (!version.equals("1") && !version.equals("any")) {
-            throw new GatewayException(400, "unsupported " + CAR + " version: only version=1 is supported");
+            throw new HttpStatusException(400, "unsupported " + CAR + " version: only version=1 is supported");
         }
         String order = parameter(request, "car-order", accepted.getOrDefault("order", DFS));
         if (!order.equals(DFS) && !order.equals("unk")) {
-            throw new GatewayException(400, "unsupported " + CAR + " block order: only order=dfs is supported");
+            throw new HttpStatusException(400, "unsupported " + CAR + " block order: only order=dfs is supported");
         }
         String dups = parameter(request, "car-dups", accepted.getOrDefault("dups", "n"));
         if (!dups.equals("y") && !dups.equals("n")) {
-            throw new GatewayException(400, "unsupported " + CAR + " dups: \"" + dups + "\" is not y or n");
+            throw new HttpStatusException(400, "unsupported " + CAR + " dups: \"" + dups + "\" is not y or n");
         }
         String range = request.parameter("entity-bytes");
         String scope = parameter(request, "dag-scope", range.isEmpty() ? "all" : "entity");
         if (!scope.equals("all") && !scope.equals("entity") && !scope.equals("block")) {
-            throw new GatewayException(400, "unsupported dag-scope: \"" + scope + "\" is not all, entity or block");
+            throw new HttpStatusException(400, "unsupported dag-scope: \"" + scope + "\" is not all, entity or block");
         }
         String[] ends = range.isEmpty() ? new String[] {"0", "*"} : range.split(":", -1);
         try {
@@ -164,7 +165,7 @@ record ResponseFormat(
             return new ResponseFormat(
                     Kind.CAR, chosen ? accepted : null, order, dups.equals("y"), scope, Long.parseLong(ends[0]), to);
         } catch (NumberFormatException e) {
-            throw new GatewayException(400, "invalid entity-bytes: \"" + range + "\" is not from:to");
+            throw new HttpStatusException(400, "invalid entity-bytes: \"" + range + "\" is not from:to");
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.CarArchive;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
@@ -30,7 +31,6 @@ import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.car.CarReader;
-import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.ipld.dag.walk.DagWalker;
@@ -200,19 +200,9 @@ final class DagCommands {
             blocks.get(root);
             VisitedCids visited = new VisitedCids();
             DagWalker walker = new DagWalker(blocks, cid -> visited.add(cid) && (!localOnly || isLocal(cid)));
-            OutputStream out = Reply.bytes(call, "application/vnd.ipld.car", -1);
-            try (CarWriter car = new CarWriter(out, List.of(root))) {
-                try {
-                    walker.walk(root, (cid, data) -> {
-                        if (!localOnly || cid.multihash().code() != Multihash.IDENTITY) {
-                            car.write(new Block(cid, data));
-                        }
-                    });
-                } catch (IOException | RuntimeException failure) {
-                    // The error is in a trailer, which curl and browsers do not show.
-                    car.abort(failure);
-                    throw failure;
-                }
+            try (OutputStream out = Reply.bytes(call, CarArchive.MEDIA_TYPE, -1)) {
+                CarArchive.write(
+                        walker, root, cid -> !localOnly || cid.multihash().code() != Multihash.IDENTITY, out);
             }
         }
     }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.gateway;
+package org.pinion.api.common;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Media types by file extension, from mime-db, which combines the tables of IANA, Apache httpd and nginx. The host's own
  * table is not used, so every peer of a cluster gives a file the same type. Any thread.
  */
-final class MediaTypes {
+public final class MediaTypes {
     /** Without a charset, which would override the one that a page declares. */
-    static final String HTML = "text/html";
+    public static final String HTML = "text/html";
 
     /** The path has the version that the pom names; a test fails if they differ. */
     private static final String TABLE = "/META-INF/resources/webjars/mime-db/1.54.0/db.json";
@@ -49,13 +49,13 @@ final class MediaTypes {
 
     private MediaTypes() {}
 
-    /** Loaded on first use, so a peer without a gateway does not hold it. */
+    /** Loaded on first use, so a peer that serves no files does not hold it. */
     private static final class Table {
         static final Map<String, String> BY_EXTENSION = load();
     }
 
     /** The type for a file name, or null if its extension is unknown. */
-    static @Nullable String ofName(String name) {
+    public static @Nullable String ofName(String name) {
         int dot = name.lastIndexOf('.');
         if (dot < 0) {
             return null;

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.gateway;
+package org.pinion.api.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.gateway;
+package org.pinion.api.common;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param length number of bytes
  * @spec RFC 9110 section 14.2
  */
-record ByteRange(long from, long length) {
+public record ByteRange(long from, long length) {
     private static final Pattern FIRST = Pattern.compile("bytes=\\s*([0-9]{0,18})-([0-9]{0,18})\\s*(,.*)?");
 
     /** The first range of a header; null, meaning the whole content, if the header is missing or malformed. */

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.gateway;
+package org.pinion.api.common;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -23,18 +23,14 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.pinion.api.common.Exchanges;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
 /**
- * One representation on its way to a gateway client. Status and headers are held back until the first byte of the body, so
+ * A response with content, for conditional and range requests. Status and headers are held back until the first byte of the body, so
  * an error before that is not sent with the content's length or cached as immutable. For one thread.
  */
-final class GatewayResponse {
-    static final String IMMUTABLE = "public, max-age=29030400, immutable";
-    /** For generated pages, which change with the gateway's version. */
-    static final String ONE_WEEK = "public, max-age=604800, stale-while-revalidate=2678400";
-
+public final class ContentResponse {
     private static final int BUFFER_BYTES = 64 << 10;
     /** The JDK copies each write into a direct buffer of its size, which the thread then keeps. */
     private static final int MAX_WRITE_BYTES = 256 << 10;
@@ -46,18 +42,25 @@ final class GatewayResponse {
     private int bufferBytes = BUFFER_BYTES;
 
     /** Writes a body. */
-    interface Content {
+    public interface Content {
+        /** Writes all of it, and leaves the stream open. */
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** @param modified the time for {@code Last-Modified}, in whole seconds; null if the content has none */
-    GatewayResponse(Exchange exchange, String etag, String cacheControl, @Nullable Instant modified) {
+    /**
+     * Begins a response.
+     *
+     * @param etag the entity tag, with its quotes
+     * @param modified the time for {@code Last-Modified}, in whole seconds; null if the content has none
+     */
+    public ContentResponse(Exchange exchange, String etag, String cacheControl, @Nullable Instant modified) {
         this.exchange = exchange;
         this.conditions = new Preconditions(exchange.request(), etag, modified);
         header("Etag", etag).header("Cache-Control", cacheControl);
     }
 
-    GatewayResponse header(String name, String value) {
+    /** Sets a header, replacing an earlier value. */
+    public ContentResponse header(String name, String value) {
         headers.put(name, value);
         return this;
     }
@@ -65,11 +68,11 @@ final class GatewayResponse {
     /**
      * Sends 304 if the client has the content already, and returns whether it did.
      *
-     * @throws GatewayException 412 if the client demands other content
+     * @throws HttpStatusException 412 if the client demands other content
      */
-    boolean sendIfNotModified() throws IOException {
+    public boolean sendIfNotModified() throws IOException {
         if (conditions.failed()) {
-            throw new GatewayException(412, "precondition failed: the content has the ETag " + conditions.etag());
+            throw new HttpStatusException(412, "precondition failed: the content has the ETag " + conditions.etag());
         }
         Instant modified = conditions.modified();
         if (conditions.notModified()) {
@@ -85,7 +88,7 @@ final class GatewayResponse {
     }
 
     /** Names the download; {@code filename} and {@code download} in the query override the arguments. */
-    GatewayResponse disposition(boolean attachment, String defaultName) {
+    public ContentResponse disposition(boolean attachment, String defaultName) {
         Exchange.Request request = exchange.request();
         String name = request.parameter("filename").isEmpty() ? defaultName : request.parameter("filename");
         String ascii = name.replaceAll("[^\\x20-\\x7e]|[\"\\\\]", "_");
@@ -97,9 +100,9 @@ final class GatewayResponse {
     /**
      * Selects the part of the content that the client asks for, and sets status and headers for it.
      *
-     * @throws GatewayException 416 if the range begins after the content
+     * @throws HttpStatusException 416 if the range begins after the content
      */
-    ByteRange selectRange(long size) {
+    public ByteRange selectRange(long size) {
         header("Accept-Ranges", "bytes");
         // Media players and caches ask for a range before they know that a file is empty.
         ByteRange range = size == 0 ? null : ByteRange.parse(conditions.range(), size);
@@ -107,7 +110,7 @@ final class GatewayResponse {
             range = new ByteRange(0, size);
         } else if (range.length() <= 0) {
             exchange.header("Content-Range", "bytes */" + size);
-            throw new GatewayException(416, "invalid range: the content has only " + size + " bytes");
+            throw new HttpStatusException(416, "invalid range: the content has only " + size + " bytes");
         } else {
             status = 206;
             header("Content-Range", "bytes " + range.from() + "-" + (range.from() + range.length() - 1) + "/" + size);
@@ -118,22 +121,22 @@ final class GatewayResponse {
     }
 
     /** Sends the requested range of these bytes. */
-    void send(byte[] data) throws IOException {
+    public void send(byte[] data) throws IOException {
         ByteRange range = selectRange(data.length);
         send(out -> out.write(data, (int) range.from(), (int) range.length()));
     }
 
     /**
      * Sends a body, or only the headers for HEAD. If the content fails, what it wrote is still sent, unless it fails with a
-     * {@link GatewayException} while that status can still be sent.
+     * {@link HttpStatusException} while that status can still be sent.
      */
-    void send(Content content) throws IOException {
+    public void send(Content content) throws IOException {
         if (!exchange.request().method().equals("HEAD")) {
             OutputStream out = new BufferedOutputStream(new Body(), bufferBytes);
             try {
                 content.writeTo(out);
             } catch (IOException | RuntimeException failure) {
-                if (exchange.isCommitted() || !(failure instanceof GatewayException)) {
+                if (exchange.isCommitted() || !(failure instanceof HttpStatusException)) {
                     flushAfter(failure, out);
                 }
                 throw failure;

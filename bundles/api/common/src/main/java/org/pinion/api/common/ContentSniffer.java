@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.gateway;
+package org.pinion.api.common;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -31,9 +31,9 @@ import java.util.regex.Pattern;
  *
  * @spec https://mimesniff.spec.whatwg.org/ "Identifying a resource with an unknown MIME type"
  */
-final class ContentSniffer {
+public final class ContentSniffer {
     /** How much of a file is examined; the same as in Kubo. */
-    static final int HEAD_BYTES = 3072;
+    public static final int HEAD_BYTES = 3072;
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(
@@ -120,7 +120,7 @@ final class ContentSniffer {
      * @param head its first bytes, at most {@link #HEAD_BYTES}
      * @param whole whether the file ends with them
      */
-    static String typeOf(byte[] head, boolean whole) {
+    public static String typeOf(byte[] head, boolean whole) {
         if (head.length == 0) {
             return "text/plain";
         }
