@@ -88,6 +88,11 @@ final class HttpExchange implements AutoCloseable {
         return request.line.substring(request.line.indexOf(' ') + 1);
     }
 
+    /** A header of the response; empty if it is missing. */
+    String header(String lowerCaseName) {
+        return answer.header(lowerCaseName);
+    }
+
     boolean isWithoutContent() {
         return answer.status() == 204;
     }

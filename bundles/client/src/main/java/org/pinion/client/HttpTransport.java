@@ -125,6 +125,20 @@ final class HttpTransport implements AutoCloseable {
         return new ResponseBody(exchange(method, target, null));
     }
 
+    /** A response of any media type; {@code range} is the value of the header {@code Range}, or empty. */
+    HttpExchange download(String target, String range) {
+        Map<String, String> head = new LinkedHashMap<>(headers);
+        head.put("Accept", "*/*");
+        if (!range.isEmpty()) {
+            head.put("Range", range);
+        }
+        return send("GET", target, head, Body.NONE);
+    }
+
+    boolean hasTimeout() {
+        return !settings.timeout().isZero();
+    }
+
     /** A document that is one array. */
     <T> List<T> array(String target, DocumentCursor.Reader<List<T>> reader) {
         try (HttpExchange exchange = exchange("GET", target, null)) {

@@ -15,13 +15,21 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 
 /** A response body that throws, at its end, the failure that the server reported there. For one thread. */
 final class ResponseBody extends InputStream {
     private final HttpExchange exchange;
+    private final Duration silenceLimit;
 
     ResponseBody(HttpExchange exchange) {
+        this(exchange, Duration.ZERO);
+    }
+
+    /** @param silenceLimit how long each read may wait; zero leaves the timeout of the request in force */
+    ResponseBody(HttpExchange exchange, Duration silenceLimit) {
         this.exchange = exchange;
+        this.silenceLimit = silenceLimit;
     }
 
     @Override
@@ -32,6 +40,9 @@ final class ResponseBody extends InputStream {
 
     @Override
     public int read(byte[] target, int offset, int length) {
+        if (!silenceLimit.isZero()) {
+            exchange.allow(silenceLimit);
+        }
         try {
             int size = exchange.body().read(target, offset, length);
             if (size < 0) {

@@ -32,6 +32,9 @@ public final class Catalogue {
             "id",
             "peers",
             "add",
+            "ls",
+            "cat",
+            "get",
             "pin",
             "status",
             "recover",
@@ -71,6 +74,7 @@ public final class Catalogue {
             case "state" -> StateCommands.all();
             case "health", "ipfs" -> HealthCommands.all();
             case "add" -> List.of(AddCommand.command());
+            case "ls", "cat", "get" -> ContentCommands.all();
             default -> List.of();
         };
         List<Command<CommandRun>> found = new ArrayList<>();

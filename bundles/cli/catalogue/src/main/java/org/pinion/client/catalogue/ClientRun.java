@@ -24,6 +24,7 @@ import org.pinion.client.command.Options;
 @ConsumerType
 public abstract class ClientRun extends CommandRun {
     private final ClusterClient client;
+    private final Executor sender;
 
     /**
      * Creates a run.
@@ -50,11 +51,17 @@ public abstract class ClientRun extends CommandRun {
                 encoding,
                 output);
         this.client = client;
+        this.sender = sender;
     }
 
     /** The client, for endpoints that have no method of their own. */
     public final ClusterClient client() {
         return client;
+    }
+
+    /** Runs blocking transfers beside the command's thread. */
+    final Executor sender() {
+        return sender;
     }
 
     @Override

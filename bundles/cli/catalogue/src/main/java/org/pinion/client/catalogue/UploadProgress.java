@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.pinion.client.TextRenderer;
 
 /**
- * Shows on a terminal how far an upload is, with its rate and the time left. Painted by the thread that prints output and
+ * Shows on a terminal how far an upload or a download is, with its rate and the time left. Painted by the thread that prints output and
  * by the one that sends; a line is rewritten a few times per second at most.
  */
 final class UploadProgress {
@@ -32,6 +32,7 @@ final class UploadProgress {
     private final long started;
     private long painted;
     private int width;
+    private long skipped;
 
     /**
      * A display that begins now.
@@ -52,8 +53,13 @@ final class UploadProgress {
         long now = nanoTime.getAsLong();
         if (now - painted >= PAINT_NANOS) {
             painted = now;
-            paint(line(done.getAsLong(), total, Duration.ofNanos(now - started)));
+            paint(line(done.getAsLong(), skipped, total, Duration.ofNanos(now - started)));
         }
+    }
+
+    /** Counts bytes that are done without being transferred, as when a download resumes. */
+    synchronized void skip(long bytes) {
+        skipped += bytes;
     }
 
     /** Removes the line, so that output can be printed. */
@@ -73,8 +79,13 @@ final class UploadProgress {
 
     /** For example {@code 12 MB of 1.0 GB, 45 MB/s, 22 s left}. */
     static String line(long done, long total, Duration time) {
+        return line(done, 0, total, time);
+    }
+
+    private static String line(long transferred, long skipped, long total, Duration time) {
+        long done = transferred + skipped;
         long millis = Math.max(1, time.toMillis());
-        long rate = done * 1000 / millis;
+        long rate = transferred * 1000 / millis;
         StringBuilder out = new StringBuilder(TextRenderer.bytes(done));
         if (total >= 0) {
             out.append(" of ").append(TextRenderer.bytes(total));

@@ -16,10 +16,11 @@ package org.pinion.cli.ctl;
 import java.io.PrintStream;
 import java.time.InstantSource;
 import org.pinion.client.TerminalText;
+import org.pinion.client.catalogue.ByteOutput;
 import org.pinion.client.catalogue.Output;
 
 /** Standard output, which is flushed when it was not for a while: a stream's items appear as they come. */
-final class Printer implements Output {
+final class Printer implements Output, ByteOutput {
     private static final long FLUSH_MILLIS = 20;
 
     private final PrintStream out;
@@ -54,6 +55,12 @@ final class Printer implements Output {
             flush();
             flushedMillis = now;
         }
+    }
+
+    @Override
+    public void write(byte[] data, int offset, int length) {
+        out.write(data, offset, length);
+        flush();
     }
 
     @Override

@@ -20,13 +20,14 @@ import org.apache.felix.service.command.Process;
 import org.apache.karaf.shell.api.console.Session;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.TerminalText;
+import org.pinion.client.catalogue.ByteOutput;
 import org.pinion.client.catalogue.Output;
 
 /**
  * Where a command prints to. On a terminal, what others wrote cannot command it, statuses have colours, and what is
  * longer than a screen stops after each one. For one thread.
  */
-final class Screen implements Output {
+final class Screen implements Output, ByteOutput {
     private static final String MORE = "-- more: space = next screen, enter = next line, a = all, q = quit --";
 
     /** The terminal behind a screen. */
@@ -109,6 +110,12 @@ final class Screen implements Output {
     public void raw(String text) {
         out.print(text);
         out.flush();
+        check();
+    }
+
+    @Override
+    public void write(byte[] data, int offset, int length) {
+        out.write(data, offset, length);
         check();
     }
 

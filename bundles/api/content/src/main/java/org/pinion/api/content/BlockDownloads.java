@@ -1,0 +1,198 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.content;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+
+/** Runs the block downloads of all requests, and bounds their number and their memory. Thread-safe. */
+final class BlockDownloads implements AutoCloseable {
+    /** Requests that may read at the same time. */
+    static final int MAX_READERS = 128;
+
+    private static final int MAX_RUNNING = 48;
+
+    /** A paused peer blocks its downloads until they time out, and must leave threads for the other peers. */
+    private static final int MAX_RUNNING_PER_LOCATION = 8;
+
+    private static final int MAX_WAITING = 1024;
+
+    /** Readers share this many prefetched blocks, but each gets at least one. */
+    private static final int SHARED_PREFETCHES = 32;
+
+    private static final int MAX_PREFETCHES = 8;
+
+    private final ContentServices services;
+    private final Workers workers;
+    private final AtomicInteger readers = new AtomicInteger();
+
+    /** For each location, its unfinished downloads in order; the first ones are running. Guarded by itself. */
+    private final Map<BlockLocation, List<Job>> jobs = new HashMap<>();
+
+    /** The member that sent a block last. Requests ask it first, because the files of a directory are read one by one. */
+    private volatile @Nullable BlockLocation recentMember;
+
+    BlockDownloads(ContentServices services) {
+        this.services = services;
+        this.workers = services.executors().workers("api.content.blocks", MAX_RUNNING, MAX_WAITING);
+    }
+
+    /** The download of one block from one location; it fails if the block is not there. */
+    static final class Download extends CompletableFuture<byte[]> {
+        private final BlockLocation location;
+
+        private Download(BlockLocation location) {
+            this.location = location;
+        }
+
+        BlockLocation location() {
+            return location;
+        }
+
+        boolean succeeded() {
+            return isDone() && !isCompletedExceptionally();
+        }
+    }
+
+    private record Job(Download download, Supplier<byte @Nullable []> read) {}
+
+    ContentServices services() {
+        return services;
+    }
+
+    /** Admits a request, which must call {@link #leave}. */
+    void enter() {
+        if (readers.incrementAndGet() > MAX_READERS) {
+            leave();
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, MAX_READERS + " requests are reading content already; try again later");
+        }
+    }
+
+    void leave() {
+        readers.decrementAndGet();
+    }
+
+    int maxPrefetches() {
+        return Math.max(1, Math.min(MAX_PREFETCHES, SHARED_PREFETCHES / Math.max(1, readers.get())));
+    }
+
+    @Nullable
+    BlockLocation recentMember() {
+        return recentMember;
+    }
+
+    /** Notes the location that delivered a block first. */
+    void delivered(BlockLocation location) {
+        if (location instanceof BlockLocation.Member) {
+            recentMember = location;
+        }
+    }
+
+    /** Starts a download without blocking. */
+    Download start(BlockLocation location, Cid cid, Duration timeout) {
+        Download download = new Download(location);
+        if (location instanceof BlockLocation.Member member) {
+            submit(new Job(
+                    download, () -> BlockQueries.download(services.queries().get(), member.peer(), cid, timeout)));
+        } else if (location == BlockLocation.Node.STORAGE) {
+            submit(new Job(download, () -> services.readStored(cid)));
+        } else {
+            fetchFromNetwork(download, cid);
+        }
+        return download;
+    }
+
+    /** The number of waiting jobs is bounded by the readers and their prefetches, because cancelled ones are dropped. */
+    private void submit(Job job) {
+        synchronized (jobs) {
+            List<Job> queue = jobs.computeIfAbsent(job.download().location(), any -> new ArrayList<>());
+            if (queue.size() >= MAX_RUNNING_PER_LOCATION) {
+                queue.subList(MAX_RUNNING_PER_LOCATION, queue.size())
+                        .removeIf(waiting -> waiting.download().isDone());
+                queue.add(job);
+                return;
+            }
+            queue.add(job);
+        }
+        run(job);
+    }
+
+    private void run(Job job) {
+        Download download = job.download();
+        workers.<byte[]>call(
+                        "too many blocks are being read",
+                        () -> download.isDone() ? null : job.read().get())
+                .whenComplete((data, failure) -> {
+                    if (data != null) {
+                        download.complete(data);
+                    } else {
+                        download.completeExceptionally(
+                                failure == null
+                                        ? new ClusterException(ErrorCode.NOT_FOUND, "not stored there")
+                                        : failure);
+                    }
+                    finished(job).ifPresent(this::run);
+                });
+    }
+
+    /** Returns the waiting job that takes the place of this one. */
+    private Optional<Job> finished(Job job) {
+        BlockLocation location = job.download().location();
+        synchronized (jobs) {
+            List<Job> queue = Objects.requireNonNull(jobs.get(location));
+            queue.remove(job);
+            if (queue.isEmpty()) {
+                jobs.remove(location);
+            }
+            return queue.stream().skip(MAX_RUNNING_PER_LOCATION - 1).findFirst();
+        }
+    }
+
+    private void fetchFromNetwork(Download download, Cid cid) {
+        IpfsBlocks network = services.network().now();
+        if (network == null) {
+            download.completeExceptionally(new ClusterException(ErrorCode.UNAVAILABLE, "it is not running"));
+            return;
+        }
+        CompletableFuture<byte[]> fetch = network.getBlock(cid);
+        fetch.whenComplete((data, failure) -> {
+            if (failure == null) {
+                download.complete(data);
+            } else {
+                download.completeExceptionally(failure);
+            }
+        });
+        download.whenComplete((data, failure) -> fetch.cancel(false));
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+    }
+}

@@ -1,0 +1,211 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.content;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.common.CarArchive;
+import org.pinion.api.common.Exchanges;
+import org.pinion.api.common.KuboJson;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.config.Secrets;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.QueryHandler;
+
+/** The endpoints under {@code /content/}, and the query with which other peers read this peer's blocks. */
+@Component(
+        name = "org.pinion.api.content",
+        service = {EndpointProvider.class, QueryHandler.class},
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class ContentApi implements EndpointProvider, QueryHandler {
+    /** Downloads run on threads of their own, so that slow clients cannot occupy those of the REST API. */
+    private static final int MAX_RUNNING = 64;
+
+    private static final int MAX_WAITING = 256;
+
+    private static final ApiSchema ENTRY = ApiSchema.OBJECT
+            .field("name", ApiSchema.STRING)
+            .field("cid", ApiSchema.STRING)
+            .field("type", ApiSchema.choice("file", "directory", "symlink", "other"))
+            .field("size", ApiSchema.INTEGER.describedAs("Bytes of a file, or of all blocks of a directory"))
+            .optionalField("target", ApiSchema.STRING.describedAs("Where a symbolic link points"))
+            .optionalField("mode", ApiSchema.INTEGER.describedAs("POSIX permission bits, if they were stored"))
+            .optionalField("mtime", ApiSchema.TIME);
+
+    private final Parts parts;
+    private final Executors executors;
+    private final BlockDownloads downloads;
+    private final BlockQueries queries;
+    private final Workers workers;
+
+    /** The services that reading needs are looked up by the first request. */
+    @Activate
+    public ContentApi(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
+        this.parts = new Parts(context);
+        this.executors = executors;
+        ContentServices services = ContentServices.of(secrets.peerId(), executors, parts);
+        this.downloads = new BlockDownloads(services);
+        this.queries = new BlockQueries(services);
+        this.workers = executors.workers("api.content", MAX_RUNNING, MAX_WAITING);
+    }
+
+    /** Stops the running requests. */
+    @Deactivate
+    void close() {
+        parts.close();
+        workers.close();
+        downloads.close();
+    }
+
+    @Override
+    public String name() {
+        return queries.name();
+    }
+
+    @Override
+    public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
+        return queries.answer(caller, request);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        Parameter filename = Parameter.query("filename", ApiSchema.STRING, "The name of the download");
+        return List.of(
+                endpoint("ContentStat", "stat", "Describes a file or a directory")
+                        .parameters(Parameter.query(
+                                "sniff",
+                                ApiSchema.BOOLEAN.with("default", true),
+                                "Whether to report a file's media type, which may need its first bytes"))
+                        .response(Payload.json(ENTRY.field("path", ApiSchema.STRING)
+                                .field("content_type", ApiSchema.STRING)
+                                .named("ContentStat")))
+                        .json(this::stat),
+                endpoint("ContentList", "ls", "Lists a directory")
+                        .parameters(
+                                Parameter.query("after", ApiSchema.STRING, "Begin behind the entry of this name"),
+                                Parameter.query(
+                                        "limit",
+                                        ApiSchema.INTEGER.with("minimum", 0),
+                                        "The greatest number of entries; 0 for all"))
+                        .response(Payload.lines(ENTRY.named("ContentEntry")))
+                        .json(this::list),
+                endpoint("ContentCat", "cat", "Reads a file, or a range of it")
+                        .parameters(
+                                Parameter.query("download", ApiSchema.BOOLEAN, "Send the file as an attachment"),
+                                filename,
+                                Parameter.header("Range", "One range of bytes, such as bytes=0-1023"))
+                        .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
+                        .raw(download(InertResponses::file)),
+                endpoint("ContentTar", "tar", "Downloads a file or a directory as a tar archive")
+                        .parameters(filename)
+                        .response(new Payload(InertResponses.TAR, ApiSchema.BINARY))
+                        .raw(download((exchange, read) -> InertResponses.tar(
+                                exchange, read, executors.clock().instant().getEpochSecond()))),
+                endpoint("ContentCar", "car", "Downloads all blocks of a DAG as a CAR")
+                        .parameters(filename)
+                        .response(new Payload(CarArchive.MEDIA_TYPE, ApiSchema.BINARY))
+                        .raw(download(InertResponses::car)));
+    }
+
+    private static Endpoint.Builder endpoint(String name, String segment, String summary) {
+        return Endpoint.get(name, "/content/" + segment, summary)
+                .tag("content")
+                .permission(Permission.READ)
+                .parameters(
+                        Parameter.query(
+                                        ContentRead.PATH,
+                                        ApiSchema.STRING,
+                                        "A CID, /ipfs/CID, ipfs://CID or the name of a pin, and optionally a path below it")
+                                .asRequired(),
+                        Parameter.query(
+                                ContentRead.BLOCK_TIMEOUT,
+                                ApiSchema.STRING.with("default", GoDuration.format(ContentRead.DEFAULT_BLOCK_TIMEOUT)),
+                                "How long to search for each block, from 1s to 10m"));
+    }
+
+    private Map<String, Object> stat(EndpointCall call) {
+        try (ContentRead read = ContentRead.open(call.exchange(), downloads)) {
+            NodeSummary summary = read.summary();
+            String name = read.target().name();
+            boolean typed = summary.type() == NodeSummary.Type.FILE && call.flag("sniff");
+            Map<String, Object> json = summary.toJson(name);
+            json.put("path", read.target().path());
+            json.put("content_type", typed ? read.mediaType(name, summary.size()) : "");
+            return json;
+        } catch (IOException | RuntimeException failure) {
+            throw ContentRead.translate(failure);
+        }
+    }
+
+    private DirectoryListing list(EndpointCall call) {
+        String after = call.text("after");
+        long limit = call.integer("limit");
+        try {
+            return new DirectoryListing(
+                    ContentRead.open(call.exchange(), downloads), after.isEmpty() ? null : after, limit);
+        } catch (IOException | RuntimeException failure) {
+            throw ContentRead.translate(failure);
+        }
+    }
+
+    private interface Sender {
+        void send(Exchange exchange, ContentRead read) throws IOException;
+    }
+
+    private Route.Handler download(Sender sender) {
+        return exchange -> Exchanges.submit(workers, "too many downloads are running; try again later", () -> {
+            try (ContentRead read = ContentRead.open(exchange, downloads)) {
+                sender.send(exchange, read);
+            } catch (IOException | RuntimeException failure) {
+                fail(exchange, ContentRead.translate(failure));
+            }
+        });
+    }
+
+    /** Once the response has begun, a thrown failure makes the server abort it, which every client notices. */
+    private static void fail(Exchange exchange, ClusterException failure) throws IOException {
+        if (exchange.isCommitted() || !(failure instanceof HttpStatusException refusal)) {
+            throw failure;
+        }
+        byte[] json = KuboJson.line(KuboJson.object("code", refusal.status(), "message", refusal.getMessage()));
+        exchange.status(refusal.status())
+                .header("Content-Type", "application/json")
+                .header("X-Content-Type-Options", "nosniff")
+                .header("Content-Length", Integer.toString(json.length));
+        Exchanges.await(exchange.write(ByteBuffer.wrap(json)));
+    }
+}

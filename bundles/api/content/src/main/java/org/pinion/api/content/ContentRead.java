@@ -1,0 +1,167 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.content;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.ClientGoneException;
+import org.pinion.api.common.ContentSniffer;
+import org.pinion.api.common.KuboApiException;
+import org.pinion.api.common.MediaTypes;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.unixfs.DirectoryEntry;
+import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
+import org.pinion.ipld.dag.unixfs.UnixFsReader;
+import org.pinion.ipld.dag.walk.DagWalkException;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.http.Exchange;
+
+/** The resolved target of one request, and the blocks below it. For one thread. */
+final class ContentRead implements AutoCloseable {
+    static final String PATH = "path";
+    static final String BLOCK_TIMEOUT = "block-timeout";
+    static final Duration DEFAULT_BLOCK_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MAX_BLOCK_TIMEOUT = Duration.ofMinutes(10);
+
+    private final BlockDownloads downloads;
+    private final ContentTarget target;
+    private final BlockFetcher fetcher;
+    private Cid cid;
+    private boolean closed;
+
+    /** The latest block, because a node is read once to learn its type and again for its content. */
+    private @Nullable Block latest;
+
+    private ContentRead(BlockDownloads downloads, ContentTarget target, BlockFetcher fetcher) {
+        this.downloads = downloads;
+        this.target = target;
+        this.fetcher = fetcher;
+        this.cid = target.root();
+    }
+
+    /** Checks the parameters of a request and follows its path. */
+    static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
+        ContentServices services = downloads.services();
+        Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
+        ContentTarget target = ContentTarget.parse(exchange.request().parameter(PATH), services.pins());
+        RequestDeadline deadline =
+                RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
+        BlockFetcher fetcher = new BlockFetcher(new ClusterBlocks(downloads, timeout), deadline);
+        downloads.enter();
+        ContentRead read = new ContentRead(downloads, target, fetcher);
+        try {
+            read.cid = new UnixFsReader(fetcher::getWithoutChildren)
+                    .resolve(target.root(), String.join("/", target.names()));
+            return read;
+        } catch (IOException | RuntimeException | Error failure) {
+            read.close();
+            throw failure;
+        }
+    }
+
+    private static Duration blockTimeout(String text) {
+        Duration timeout;
+        try {
+            timeout = text.isEmpty() ? DEFAULT_BLOCK_TIMEOUT : GoDuration.parse(text);
+        } catch (IllegalArgumentException malformed) {
+            timeout = Duration.ZERO;
+        }
+        if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(MAX_BLOCK_TIMEOUT) > 0) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, BLOCK_TIMEOUT + " must be a duration from 1s to 10m, not \"" + text + "\"");
+        }
+        return timeout;
+    }
+
+    /** The failure that a client is shown for one that reading threw. */
+    static ClusterException translate(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof ClientGoneException gone) {
+            return gone.toClusterException();
+        } else if (failure instanceof NoSuchEntryException) {
+            return new ClusterException(ErrorCode.NOT_FOUND, message, failure);
+        } else if (failure instanceof IOException || failure instanceof DagWalkException) {
+            // Blocks that cannot be read fail with other types, so the DAG itself is unusable.
+            return new HttpStatusException(422, message);
+        } else if (failure instanceof KuboApiException) {
+            return new HttpStatusException(499, "the request was cancelled");
+        }
+        return ClusterException.of(failure);
+    }
+
+    ContentTarget target() {
+        return target;
+    }
+
+    /** Where the path leads. */
+    Cid cid() {
+        return cid;
+    }
+
+    /** Reads a block, and prefetches those below it. */
+    byte[] block(Cid wanted) throws IOException {
+        if (latest == null || !latest.cid().equals(wanted)) {
+            latest = new Block(wanted, fetcher.get(wanted));
+        }
+        return latest.data();
+    }
+
+    UnixFsReader files() {
+        return new UnixFsReader(this::block);
+    }
+
+    /** Describes the target. */
+    NodeSummary summary() throws IOException {
+        return NodeSummary.of(cid, block(cid));
+    }
+
+    /** Describes an entry of a directory. The link to a raw block has all that is needed. */
+    NodeSummary summary(DirectoryEntry entry) throws IOException {
+        return entry.cid().codec() == Cid.RAW && entry.cumulativeBytes() > 0
+                ? NodeSummary.ofRawLink(entry)
+                : NodeSummary.of(entry.cid(), fetcher.getWithoutChildren(entry.cid()));
+    }
+
+    /** The media type of the target, which is a file: by the extension of a name, or else by its first bytes. */
+    String mediaType(String name, long size) throws IOException {
+        String type = MediaTypes.ofName(name);
+        if (type != null) {
+            return type;
+        }
+        byte[] root = block(cid);
+        UnixFsReader reader =
+                new UnixFsReader(wanted -> wanted.equals(cid) ? root : fetcher.getWithoutChildren(wanted));
+        try (InputStream in = reader.open(cid)) {
+            byte[] head = in.readNBytes(ContentSniffer.HEAD_BYTES);
+            return ContentSniffer.typeOf(head, head.length == size);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            fetcher.close();
+            downloads.leave();
+        }
+    }
+}

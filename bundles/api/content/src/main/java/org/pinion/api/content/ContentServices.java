@@ -1,0 +1,69 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.content;
+
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.IpfsScrub;
+import org.pinion.spi.ipfsconnector.IpfsSwarm;
+import org.pinion.spi.ipfsnode.NodeBlocks;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.state.PinIndexes;
+
+/**
+ * The services that reading uses. Each may be absent for a while, and {@code blockstore} is present only with the embedded
+ * node.
+ */
+record ContentServices(
+        PeerId self,
+        Executors executors,
+        Part<NodeBlocks> blockstore,
+        Part<IpfsConnector> connector,
+        Part<IpfsBlocks> network,
+        Part<IpfsSwarm> swarm,
+        Part<PeerQueries> queries,
+        Part<PeerNames> names,
+        Part<Peers> peers,
+        Part<PinIndexes> pins) {
+    static ContentServices of(PeerId self, Executors executors, Parts parts) {
+        return new ContentServices(
+                self,
+                executors,
+                parts.of(NodeBlocks.class),
+                parts.of(IpfsConnector.class),
+                parts.of(IpfsBlocks.class),
+                parts.of(IpfsSwarm.class),
+                parts.of(PeerQueries.class),
+                parts.of(PeerNames.class),
+                parts.of(Peers.class),
+                parts.of(PinIndexes.class));
+    }
+
+    /** An intact block that this peer's IPFS node has stored, or null. Blocks, but never asks the network. */
+    byte @Nullable [] readStored(Cid cid) {
+        NodeBlocks embedded = blockstore.now();
+        if (embedded != null) {
+            return embedded.get(cid);
+        }
+        return connector.get() instanceof IpfsScrub node ? node.readStored(cid).data() : null;
+    }
+}

@@ -1,0 +1,139 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.content;
+
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.pinion.api.common.ByteRange;
+import org.pinion.api.common.CarArchive;
+import org.pinion.api.common.ContentResponse;
+import org.pinion.ipld.dag.tar.UnixFsTar;
+import org.pinion.ipld.dag.tar.UnsafeEntryException;
+import org.pinion.ipld.dag.walk.DagWalker;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.http.Exchange;
+
+/**
+ * Sends files and archives so that a browser never runs them. The REST API shares its origin with the console, whose
+ * credentials a pinned page could otherwise use. Three measures each prevent that: a passive media type, {@code nosniff},
+ * and a sandbox without scripts.
+ */
+final class InertResponses {
+    static final String BINARY = "application/octet-stream";
+    static final String TAR = "application/x-tar";
+
+    private static final String POLICY = "sandbox; default-src 'none'; img-src 'self'; media-src 'self';"
+            + " style-src 'unsafe-inline'; frame-ancestors 'none'";
+
+    private static final Pattern TEXT =
+            Pattern.compile("text/.*|.*[/+](xml|json)|application/(javascript|x-ndjson|x-sh|sql|toml|yaml)");
+
+    /** Without playlists, which make a player fetch other URLs. */
+    private static final Pattern MEDIA = Pattern.compile("(image|audio|video)/(?!.*mpegurl)[\\w.-]+|application/ogg");
+
+    private InertResponses() {}
+
+    /** The type under which a browser may show a file: markup and scripts become plain text, unknown formats bytes. */
+    static String passiveType(String mediaType) {
+        String[] parts = mediaType.split(";", 2);
+        if (TEXT.matcher(parts[0]).matches()) {
+            return "text/plain;" + (parts.length > 1 ? parts[1] : " charset=utf-8");
+        }
+        return MEDIA.matcher(parts[0]).matches() ? parts[0] : BINARY;
+    }
+
+    static void file(Exchange exchange, ContentRead read) throws IOException {
+        NodeSummary summary = read.summary();
+        if (summary.type() != NodeSummary.Type.FILE) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, read.target().path() + whyNoFile(summary));
+        }
+        ContentResponse response = begin(exchange, read, "\"" + read.cid() + "\"");
+        if (response.sendIfNotModified()) {
+            return;
+        }
+        ByteRange range = response.selectRange(summary.size());
+        String filename = exchange.request().parameter("filename");
+        String type = exchange.request().parameter("download").equals("true")
+                ? BINARY
+                : passiveType(read.mediaType(filename.isEmpty() ? read.target().name() : filename, summary.size()));
+        response.header("Content-Type", type)
+                .disposition(type.equals(BINARY), fileName(read))
+                .send(out -> read.files().copy(read.cid(), range.from(), range.length(), out));
+    }
+
+    private static String whyNoFile(NodeSummary summary) {
+        return switch (summary.type()) {
+            case DIRECTORY -> " is a directory; list it with ls, or download it with get";
+            case SYMLINK -> " is a symbolic link to \"" + summary.linkTarget() + "\"; read that path instead";
+            case FILE, OTHER -> " is not a UnixFS file; download it as a CAR";
+        };
+    }
+
+    static void tar(Exchange exchange, ContentRead read, long nowSeconds) throws IOException {
+        if (read.summary().type() == NodeSummary.Type.OTHER) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    read.target().path() + " is not a file or a directory; download it as a CAR");
+        }
+        String name = fileName(read);
+        archive(exchange, read, TAR, ".tar", out -> {
+            try {
+                UnixFsTar.write(read.files(), read.cid(), name, out, nowSeconds);
+            } catch (UnsafeEntryException unsafe) {
+                // With this type, the client gets the reason as long as nothing has been sent.
+                throw ContentRead.translate(unsafe);
+            }
+        });
+    }
+
+    static void car(Exchange exchange, ContentRead read) throws IOException {
+        read.block(read.cid());
+        archive(
+                exchange,
+                read,
+                CarArchive.MEDIA_TYPE,
+                ".car",
+                out -> CarArchive.write(new DagWalker(read::block), read.cid(), cid -> true, out));
+    }
+
+    private static void archive(
+            Exchange exchange, ContentRead read, String type, String extension, ContentResponse.Content content)
+            throws IOException {
+        ContentResponse response = begin(exchange, read, "W/\"" + read.cid() + extension + "\"");
+        if (!response.sendIfNotModified()) {
+            response.header("Content-Type", type)
+                    .header("Accept-Ranges", "none")
+                    .disposition(true, fileName(read) + extension)
+                    .send(content);
+        }
+    }
+
+    private static ContentResponse begin(Exchange exchange, ContentRead read, String etag) {
+        // A name can be given to other content later.
+        String caching = read.target().pinName().isEmpty() ? "private, max-age=86400, immutable" : "private, no-cache";
+        return new ContentResponse(exchange, etag, caching, null)
+                .header("Content-Security-Policy", POLICY)
+                .header("X-Content-Type-Options", "nosniff")
+                .header("Cross-Origin-Resource-Policy", "same-origin")
+                // nginx would otherwise copy up to 1 GB of each download to its own disk.
+                .header("X-Accel-Buffering", "no");
+    }
+
+    /** One path segment, which is safe as the name of a download and as the root of an archive. */
+    private static String fileName(ContentRead read) {
+        String name = read.target().name().replaceAll("[/\\\\\\p{Cc}]", "_");
+        return name.matches("\\.*") || name.length() > 200 ? read.cid().toString() : name;
+    }
+}

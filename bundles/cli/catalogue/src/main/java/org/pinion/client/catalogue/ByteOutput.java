@@ -1,0 +1,23 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** An {@link Output} that also implements this can print bytes that are not text. For one thread. */
+@ConsumerType
+public interface ByteOutput {
+    /** Prints bytes as they are; ends the run when nobody reads them any more, as behind {@code | head}. */
+    void write(byte[] data, int offset, int length);
+}
