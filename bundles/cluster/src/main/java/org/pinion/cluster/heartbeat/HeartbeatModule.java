@@ -19,6 +19,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.query.PeerNames;
 
 /** Assembles this package: the pings and metrics that this peer publishes, and the checks on those of the others. */
@@ -44,6 +45,7 @@ public final class HeartbeatModule {
     public void register(Registrations services) {
         MemberNames names = new MemberNames(peer);
         services.add(PeerNames.class, names);
+        services.add(MetricListener.class, names);
         services.add(AlertListener.class, names);
         services.add(InformerTrigger.class, informers);
         services.add(ProblemSource.class, new ClockSkew(peer));

@@ -31,13 +31,14 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 
 /** The members and their names, taken from their pings. Any thread. */
-final class MemberNames implements PeerNames, AlertListener {
+final class MemberNames implements PeerNames, MetricListener, AlertListener {
     private static final int MAX_SEEN = 1024;
 
     private final PeerId self;
@@ -48,7 +49,7 @@ final class MemberNames implements PeerNames, AlertListener {
     private final Part<ReplicaController> controller;
     private final ClusterBoundary boundary;
 
-    /** The names of peers that were members, the oldest first. A CRDT cluster lists only those that ping. */
+    /** The names of all peers that have pinged, the longest silent first. A CRDT cluster lists only the live ones. */
     private final Map<PeerId, String> seen = new LinkedHashMap<>();
 
     MemberNames(LocalPeer peer) {
@@ -62,16 +63,23 @@ final class MemberNames implements PeerNames, AlertListener {
     }
 
     @Override
-    public void alert(Alert alert) {
-        Metric metric = alert.metric();
+    public void received(Metric metric) {
         if (metric.name().equals("ping") && !PingValue.namesAnotherCluster(metric.value(), boundary.ownCluster())) {
             remember(metric.peer(), PingValue.parse(metric.value()).peername());
         }
     }
 
+    /** Covers the pings that a monitor received without notifying this listener. */
+    @Override
+    public void alert(Alert alert) {
+        received(alert.metric());
+    }
+
     private void remember(PeerId peer, String name) {
         synchronized (seen) {
-            seen.put(peer, name);
+            String before = seen.remove(peer);
+            // The ping that stands in for a peer which was just reached has no name.
+            seen.put(peer, name.isEmpty() && before != null ? before : name);
             if (seen.size() > MAX_SEEN) {
                 seen.remove(seen.keySet().iterator().next());
             }
@@ -96,12 +104,7 @@ final class MemberNames implements PeerNames, AlertListener {
         all.add(self);
         Consensus listed = consensus.now();
         if (listed != null) {
-            // A peer drops out of this list when its ping expires, which is before the alert.
-            for (PeerId peer : listed.peers()) {
-                if (all.add(peer)) {
-                    remember(peer, name(peer));
-                }
-            }
+            all.addAll(listed.peers());
         }
         return List.copyOf(all);
     }

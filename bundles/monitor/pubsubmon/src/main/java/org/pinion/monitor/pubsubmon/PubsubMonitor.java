@@ -50,6 +50,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.monitor.PeerClocks;
 import org.pinion.spi.part.Part;
@@ -99,6 +100,12 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE)
     volatile List<AlertListener> listeners = List.of();
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.MULTIPLE)
+    volatile List<MetricListener> metricListeners = List.of();
 
     /** Takes its section of service.json and starts to look for expired metrics. */
     @Activate
@@ -216,6 +223,14 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
                     metric.peer(),
                     "metric " + metric.name() + " is one of more than " + BOUNDS.namesOfAPeer() + " of this peer, or "
                             + BOUNDS.names() + " of all");
+            return;
+        }
+        for (MetricListener listener : metricListeners) {
+            try {
+                listener.received(metric);
+            } catch (RuntimeException e) {
+                LOG.error("a listener failed on metric {} of {}", metric.name(), metric.peer(), e);
+            }
         }
     }
 

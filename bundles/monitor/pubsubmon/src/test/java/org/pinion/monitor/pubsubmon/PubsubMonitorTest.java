@@ -101,6 +101,22 @@ class PubsubMonitorTest {
     }
 
     @Test
+    void listenersGetEachAcceptedMetricAlthoughOneOfThemFails() {
+        List<Metric> received = new ArrayList<>();
+        monitor.metricListeners = List.of(
+                metric -> {
+                    throw new IllegalStateException("a broken listener");
+                },
+                received::add);
+        join(topic.pubsub());
+
+        topic.deliver(OTHER, MetricCodec.encode(metric("ping", OTHER, 30)));
+        topic.deliver(OTHER, MetricCodec.encode(metric("ping", SELF, 30)));
+
+        assertThat(received).extracting(Metric::peer).containsExactly(OTHER);
+    }
+
+    @Test
     void peerWhoseClockIsAheadDiesLikeAnyOther() {
         List<Alert> alerts = new ArrayList<>();
         monitor.listeners = List.of(alerts::add);
