@@ -388,10 +388,12 @@ public abstract class AbstractTracker
     public final CompletionStage<PinInfo> recover(Cid cid) {
         return checked(cid).thenCompose(info -> {
             TrackerStatus status = info.status().status();
-            boolean failed = status == TrackerStatus.PIN_ERROR
+            // A pin is reported as queued before it has an operation; a retry leaves an existing one alone.
+            boolean open = status == TrackerStatus.PIN_ERROR
+                    || status == TrackerStatus.PIN_QUEUED
                     || status == TrackerStatus.UNPIN_ERROR
                     || status == TrackerStatus.UNEXPECTEDLY_UNPINNED;
-            if (!failed) {
+            if (!open) {
                 return CompletableFuture.completedFuture(info);
             }
             return engine.retry(cid, true).thenCompose(queued -> known(cid));

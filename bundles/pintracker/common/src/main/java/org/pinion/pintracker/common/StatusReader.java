@@ -123,7 +123,7 @@ final class StatusReader {
             // an operation may have ended since the rows were listed
             current = new Tracked(tracked.cid(), tracked.pin(), rows.get(tracked.cid()));
         }
-        TrackRules.Status status = TrackRules.status(current, operation, self.assignment(), catchUp.isPending());
+        TrackRules.Status status = TrackRules.status(current, operation, self.assignment());
         return self.info(current, status, clock.instant());
     }
 
@@ -131,9 +131,11 @@ final class StatusReader {
     CompletionStage<PinInfo> check(Cid cid, boolean errorsToo) {
         TrackerOperation operation = engine.operations().get(cid);
         Tracked tracked = tracked(cid, pins.get());
-        TrackRules.Status known = TrackRules.status(tracked, operation, self.assignment(), false);
+        TrackRules.Status known = TrackRules.status(tracked, operation, self.assignment());
         Pin pin = tracked.pin();
+        // The node may already hold a pin that has no operation yet.
         boolean settled = known.status() == TrackerStatus.PINNED
+                || known.status() == TrackerStatus.PIN_QUEUED
                 || known.status() == TrackerStatus.UNEXPECTEDLY_UNPINNED
                 || errorsToo && known.status() == TrackerStatus.PIN_ERROR;
         if (errorsToo && pin != null && isPinnedAgain(tracked, operation)) {
@@ -178,7 +180,7 @@ final class StatusReader {
                 return unknown(tracked, ClusterException.of(failure).getMessage());
             }
             return held.isPinned(pin.maxDepth())
-                    ? self.info(tracked, TrackRules.status(tracked, null, self.assignment(), false), clock.instant())
+                    ? self.info(tracked, TrackRules.status(tracked, null, self.assignment()), clock.instant())
                     : info(tracked);
         });
     }
@@ -186,12 +188,12 @@ final class StatusReader {
     private PinInfo answered(Tracked tracked, Pin pin, IpfsPinStatus held) {
         Reconciler.Correction correction = catchUp.corrected(tracked, held);
         if (correction == null) {
-            TrackRules.Status status = TrackRules.status(tracked, null, self.assignment(), false);
+            TrackRules.Status status = TrackRules.status(tracked, null, self.assignment());
             return self.info(tracked, status, clock.instant());
         }
         engine.inLane(() -> engine.correct(List.of(correction)));
         Tracked corrected = new Tracked(tracked.cid(), pin, correction.row());
-        return self.info(corrected, TrackRules.status(corrected, null, self.assignment(), false), clock.instant());
+        return self.info(corrected, TrackRules.status(corrected, null, self.assignment()), clock.instant());
     }
 
     private PinInfo unknown(Tracked tracked, String error) {

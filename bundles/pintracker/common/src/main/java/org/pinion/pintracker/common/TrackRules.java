@@ -55,13 +55,8 @@ final class TrackRules {
         return row == null || row.phase() != TrackRow.Phase.PINNED ? Todo.PIN : Todo.NOTHING;
     }
 
-    /**
-     * Returns the status of a CID.
-     *
-     * @param catchingUp whether unprocessed CIDs are about to be queued
-     */
-    static Status status(
-            Tracked tracked, @Nullable TrackerOperation operation, PinAssignment assignment, boolean catchingUp) {
+    /** Returns the status of a CID. */
+    static Status status(Tracked tracked, @Nullable TrackerOperation operation, PinAssignment assignment) {
         Pin pin = tracked.pin();
         if (operation != null) {
             return new Status(
@@ -85,7 +80,8 @@ final class TrackRules {
             return new Status(TrackerStatus.REMOTE, created, "", 0, false);
         }
         if (row == null || row.phase() == TrackRow.Phase.UNPIN_ERROR) {
-            return catchingUp ? new Status(TrackerStatus.PIN_QUEUED, created, "", 0, false) : lost(created);
+            // Nothing was lost. A change is readable before it is durable, and trackers are notified only then.
+            return new Status(TrackerStatus.PIN_QUEUED, created, "", 0, false);
         }
         return switch (row.phase()) {
             case PINNED -> new Status(TrackerStatus.PINNED, created, "", 0, false);

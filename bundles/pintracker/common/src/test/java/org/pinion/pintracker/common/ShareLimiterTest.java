@@ -181,7 +181,7 @@ class ShareLimiterTest {
     void pinsOutsideTheShareAreRemote() {
         PinAssignment nothing = new PinAssignment(SELF);
         nothing.highest(0);
-        assertThat(TrackRules.status(new Tracked(cid(1), everywhere(1), null), null, nothing, false)
+        assertThat(TrackRules.status(new Tracked(cid(1), everywhere(1), null), null, nothing)
                         .status())
                 .isEqualTo(TrackerStatus.REMOTE);
     }

@@ -53,7 +53,8 @@ class TrackRulesTest {
         assertThat(status(everywhere(1), PINNED)).isEqualTo(TrackerStatus.PINNED);
         assertThat(status(on(1, SELF, OTHER), PINNED)).isEqualTo(TrackerStatus.PINNED);
         assertThat(status(everywhere(1), LOST)).isEqualTo(TrackerStatus.UNEXPECTEDLY_UNPINNED);
-        assertThat(status(everywhere(1), null)).isEqualTo(TrackerStatus.UNEXPECTEDLY_UNPINNED);
+        assertThat(status(everywhere(1), null)).isEqualTo(TrackerStatus.PIN_QUEUED);
+        assertThat(status(everywhere(1), UNPIN_ERROR)).isEqualTo(TrackerStatus.PIN_QUEUED);
         assertThat(status(everywhere(1), PIN_ERROR)).isEqualTo(TrackerStatus.PIN_ERROR);
         assertThat(status(on(1, OTHER), PINNED)).isEqualTo(TrackerStatus.REMOTE);
         assertThat(status(on(1, OTHER), UNPIN_ERROR)).isEqualTo(TrackerStatus.REMOTE);
@@ -66,29 +67,21 @@ class TrackRulesTest {
     @Test
     void errorsCarryTextAndAttempts() {
         TrackRules.Status status =
-                TrackRules.status(new Tracked(cid(1), everywhere(1), PIN_ERROR), null, new PinAssignment(SELF), false);
+                TrackRules.status(new Tracked(cid(1), everywhere(1), PIN_ERROR), null, new PinAssignment(SELF));
         assertThat(status.error()).isEqualTo("no peers");
         assertThat(status.attempts()).isEqualTo(3);
         assertThat(status.priority()).isTrue();
     }
 
     @Test
-    void whatIsStillToBeQueuedCountsAsQueued() {
-        Tracked tracked = new Tracked(cid(1), everywhere(1), null);
-        assertThat(TrackRules.status(tracked, null, new PinAssignment(SELF), true)
-                        .status())
-                .isEqualTo(TrackerStatus.PIN_QUEUED);
-    }
-
-    @Test
     void runningOperationHidesEverythingElse() {
         TrackerOperation operation = new TrackerOperation(cid(1), TrackerOperation.Kind.PIN, true, 0, 5);
         Tracked tracked = new Tracked(cid(1), everywhere(1), LOST);
-        assertThat(TrackRules.status(tracked, operation, new PinAssignment(SELF), false)
+        assertThat(TrackRules.status(tracked, operation, new PinAssignment(SELF))
                         .status())
                 .isEqualTo(TrackerStatus.PIN_QUEUED);
         operation.start(9);
-        assertThat(TrackRules.status(tracked, operation, new PinAssignment(SELF), false)
+        assertThat(TrackRules.status(tracked, operation, new PinAssignment(SELF))
                         .status())
                 .isEqualTo(TrackerStatus.PINNING);
         assertThat(operation.attempts()).isEqualTo(1);
@@ -179,7 +172,7 @@ class TrackRulesTest {
     }
 
     private static TrackerStatus status(Pin pin, TrackRow row) {
-        return TrackRules.status(tracked(pin, row), null, new PinAssignment(SELF), false)
+        return TrackRules.status(tracked(pin, row), null, new PinAssignment(SELF))
                 .status();
     }
 

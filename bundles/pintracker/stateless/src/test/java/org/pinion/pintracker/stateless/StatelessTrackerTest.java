@@ -29,6 +29,7 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
 
 class StatelessTrackerTest extends PinTrackerContract {
@@ -55,13 +56,29 @@ class StatelessTrackerTest extends PinTrackerContract {
         world.state.add(everywhere(4));
         world.state.add(direct(5));
 
-        assertThat(list(StatusFilter.ALL))
-                .containsExactly("1 pinned", "2 remote", "4 unexpectedly_unpinned", "5 pinned");
+        assertThat(list(StatusFilter.ALL)).containsExactly("1 pinned", "2 remote", "4 pin_queued", "5 pinned");
         assertThat(list(StatusFilter.parse("pinned"))).containsExactly("1 pinned", "5 pinned");
         assertThat(status(7)).isEqualTo(TrackerStatus.UNPINNED);
 
         List<PinInfo> taken = drain(tracker.recoverAll());
         assertThat(taken).extracting(PinInfo::cid).containsExactly(cid(4));
+    }
+
+    @Test
+    void aPinThatTheTrackerHasNotBeenNotifiedOfIsQueuedAndNotLost() {
+        world.ipfs.held.put(cid(2), IpfsPinStatus.RECURSIVE);
+        world.state.add(everywhere(1));
+        world.state.add(everywhere(2));
+
+        PinInfo verified = PinReconciler.verifiedStatus(tracker, cid(1))
+                .toCompletableFuture()
+                .join();
+        assertThat(verified.status().status()).isEqualTo(TrackerStatus.PIN_QUEUED);
+        assertThat(status(1)).isEqualTo(TrackerStatus.PIN_QUEUED);
+        assertThat(status(2)).isEqualTo(TrackerStatus.PINNED);
+
+        tracker.recover(cid(1));
+        assertThat(status(1)).isEqualTo(TrackerStatus.PINNING);
     }
 
     @Test

@@ -199,10 +199,6 @@ final class PinMove {
     /** A second target that is as slow as the first is waited for: the pin is then larger than is known. */
     private boolean isPending(Fetch fetch, ClusterSnapshot cluster) {
         Duration took = elapsed(fetch.sinceNanos);
-        if (fetch.state == CopyState.FAILED) {
-            // A target reports its copy as missing from when the allocation arrives until its tracker has queued it.
-            return took.compareTo(PROPAGATION) < 0;
-        }
         if (fetch.state == CopyState.UNKNOWN) {
             return cluster.online().contains(fetch.peer)
                     && elapsed(changedNanos).compareTo(PROPAGATION) < 0;
