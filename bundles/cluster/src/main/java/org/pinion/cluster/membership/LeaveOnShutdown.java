@@ -29,7 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 
 /**
@@ -37,13 +37,15 @@ import org.pinion.spi.part.Part;
  * no useful order, when its listener sees the framework stop. An event hook is the only callback that precedes all listeners.
  */
 final class LeaveOnShutdown implements EventHook {
-    /** Below the shortest stop timeout in {@code etc/deploy}. */
     private static final Duration MAX_DRAIN = Duration.ofSeconds(20);
 
+    /** Also bounds a step of the drain that blocks. Below the shortest stop timeout in {@code etc/deploy}. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(25);
+
     private final PeerId self;
+    private final Workers workers;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
-    private final Part<Quorum> quorum;
     private final Part<Membership> membership;
     private final PeerRemover remover;
     private final BooleanSupplier wasReady;
@@ -51,9 +53,9 @@ final class LeaveOnShutdown implements EventHook {
 
     LeaveOnShutdown(LocalPeer peer, PeerRemover remover, BooleanSupplier wasReady) {
         self = peer.id();
+        workers = peer.workers();
         config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
-        quorum = peer.part(Quorum.class);
         membership = peer.part(Membership.class);
         this.remover = remover;
         this.wasReady = wasReady;
@@ -72,10 +74,9 @@ final class LeaveOnShutdown implements EventHook {
     private void leave() {
         ClusterConfig current = config.now();
         Consensus members = consensus.now();
-        Membership changes = membership.now();
         if (current == null
                 || members == null
-                || changes == null
+                || membership.now() == null
                 || !current.settings().leaveOnShutdown()
                 || !wasReady.getAsBoolean()
                 || !members.peers().contains(self)) {
@@ -83,12 +84,12 @@ final class LeaveOnShutdown implements EventHook {
         }
         ClusterLog.leaving();
         try {
-            if (quorum.now() == null) {
-                // Under CRDT this fails, and the peer is expected back, so a drain at every restart would be wasted.
-                BlockingWaits.await(changes.removePeer(self), MAX_DRAIN);
-            } else {
-                remover.remove(self, MAX_DRAIN);
-            }
+            BlockingWaits.await(
+                    workers.call("too many concurrent calls", () -> {
+                        remover.leave(MAX_DRAIN);
+                        return null;
+                    }),
+                    MAX_WAIT);
         } catch (RuntimeException e) {
             ClusterLog.leavingFailed(ClusterException.of(e).getMessage());
         }

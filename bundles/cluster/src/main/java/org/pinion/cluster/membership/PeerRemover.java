@@ -15,6 +15,7 @@ package org.pinion.cluster.membership;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -87,19 +88,28 @@ final class PeerRemover implements PeerRemoval {
         return new Removal(peer, force);
     }
 
+    /** Runs a removal to its end, for as long as it makes progress. Blocks. */
+    void remove(PeerId peer) {
+        try (Removal removal = new Removal(peer, false)) {
+            while (removal.next() != null) {
+                // Each call takes further steps.
+            }
+        }
+    }
+
     /**
-     * Runs a removal to its end. Blocks.
+     * Drains this peer, and ends its membership where the consensus has one. Blocks.
      *
-     * @param limit how long the drain may take; null for as long as it makes progress
+     * @param limit how long the drain may take; checked between its steps
      */
-    void remove(PeerId peer, @Nullable Duration limit) {
+    void leave(Duration limit) {
         long began = executors.nanoTime();
-        try (Cursor<Progress> removal = start(peer, false)) {
-            for (Progress some = removal.next(); some != null; some = removal.next()) {
-                if (limit != null && !some.done() && executors.nanoTime() - began > limit.toNanos()) {
+        try (Removal removal = new Removal(self, false)) {
+            while (removal.advance()) {
+                if (executors.nanoTime() - began > limit.toNanos()) {
                     throw new ClusterException(
                             ErrorCode.TIMEOUT,
-                            peer + " is still a member: its drain took longer than " + limit.toSeconds()
+                            self + " is still a member: its drain took longer than " + limit.toSeconds()
                                     + " s. Start it again and remove it with \"ipfs-cluster-ctl peers rm\", which has no limit");
                 }
             }
@@ -194,20 +204,25 @@ final class PeerRemover implements PeerRemoval {
                 return null;
             }
             long began = executors.nanoTime();
-            for (Runnable now = step; now != null; now = step) {
-                if (closed) {
-                    throw new ClusterException(
-                            ErrorCode.UNAVAILABLE, "this peer is stopping; run the removal again at another one");
-                }
+            while (advance()) {
                 if (executors.nanoTime() - began >= REPORT_INTERVAL.toNanos()) {
                     return progress;
                 }
-                now.run();
             }
             if (refusal != null && progress.moved() + progress.underReplicated() == 0) {
                 throw refusal;
             }
             return new Progress(progress.moved(), 0, progress.underReplicated(), refusal == null);
+        }
+
+        /** Takes one step, and returns whether another follows. */
+        boolean advance() {
+            if (closed) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE, "this peer is stopping; run the removal again at another one");
+            }
+            Objects.requireNonNull(step).run();
+            return step != null;
         }
 
         private void begin() {

@@ -219,7 +219,7 @@ final class PeersService implements Peers {
     @Override
     public CompletionStage<Void> remove(PeerId peer) {
         return local.workers().call("too many concurrent calls", () -> {
-            remover.remove(peer, null);
+            remover.remove(peer);
             return null;
         });
     }

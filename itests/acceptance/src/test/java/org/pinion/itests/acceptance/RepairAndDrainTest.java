@@ -58,4 +58,32 @@ class RepairAndDrainTest {
             assertThat(cluster.holders(content)).containsExactly(first, drained);
         }
     }
+
+    @Test
+    void leaveOnShutdownDrainsThePeerAndKeepsItsPinsIfNobodyCanTakeThem() throws Exception {
+        try (ContentCluster cluster = new ContentCluster(
+                        2, false, folder, json -> json.withObject("/cluster").put("leave_on_shutdown", true))
+                .start()) {
+            TestPeer first = cluster.peer(0);
+            TestPeer leaving = cluster.peer(1);
+            Content content = cluster.add(leaving, new Random(2), 2_000_000, 1, leaving);
+            cluster.awaitReplicated(content);
+
+            assertThat(leaving.stop()).isZero();
+            assertThat(leaving.log()).doesNotContain("leaving cluster:");
+            cluster.rpc(first, "repo/gc");
+            assertThat(cluster.hasCopy(first, content)).as(cluster::logs).isTrue();
+
+            // The last peer has nobody to move the pin to.
+            assertThat(first.stop()).isZero();
+            assertThat(first.log()).contains("leaving cluster:");
+            cluster.start();
+            cluster.collectGarbage();
+            assertThat(cluster.holders(content)).as(cluster::logs).contains(first);
+            cluster.await("both peers are active again", () -> {
+                String status = first.get("/repair").body();
+                return status.contains("\"controller\"") && !status.contains("draining") ? "" : status;
+            });
+        }
+    }
 }
