@@ -13,7 +13,7 @@
  */
 /** Ordered key-value store on disk. */
 @Export
-@Version("1.8.0")
+@Version("1.9.0")
 @NullMarked
 package org.pinion.spi.datastore;
 

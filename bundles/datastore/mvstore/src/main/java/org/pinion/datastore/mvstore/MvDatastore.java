@@ -27,8 +27,10 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 
@@ -38,7 +40,7 @@ import org.pinion.spi.health.ProblemSource;
         service = {Datastore.class, ProblemSource.class},
         configurationPid = "org.pinion.datastore.mvstore",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class MvDatastore extends ForwardingDatastore implements ProblemSource {
+public final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, ProblemSource {
     private final MvStore store;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
@@ -60,6 +62,12 @@ public final class MvDatastore extends ForwardingDatastore implements ProblemSou
         return chosen instanceof String path && !path.isEmpty()
                 ? folder.root().resolve(path)
                 : folder.own().resolve("data");
+    }
+
+    @Override
+    public Cursor<Long> beginScrub() {
+        store.engine().emptyCache();
+        return Cursor.empty();
     }
 
     @Override

@@ -89,6 +89,12 @@ final class MvEngine {
         return maps.computeIfAbsent(space, missing -> new SpaceMap(store, space));
     }
 
+    /** Makes later reads come from the file. */
+    void emptyCache() {
+        // The engine empties its cache whenever the size is set.
+        file.setCacheSize(CACHE_MEBIBYTES);
+    }
+
     /** Whether a write has met a corrupt page, in this opening or an earlier one. */
     boolean hasOverlay() {
         return maps.values().stream().anyMatch(map -> map.overlay() != null);

@@ -80,6 +80,18 @@ class CorruptPagesTest {
     }
 
     @Test
+    void aCorruptPageThatTheCacheHidesIsFoundOnceTheCacheIsEmptied() throws IOException {
+        assertThat(store.get(Space.BLOCKS, key(12))).isEqualTo(value(12, BYTES));
+        Path file = folder.resolve("pinion.mv");
+        DiskFaults.flipBit(file, DiskFaults.find(file, value(12, BYTES)) - 1);
+        assertThat(store.get(Space.BLOCKS, key(12))).isEqualTo(value(12, BYTES));
+
+        store.engine().emptyCache();
+
+        assertThat(corruptOnGet(store, Space.BLOCKS, ROWS, BYTES)).containsExactly(7, 12, 20);
+    }
+
+    @Test
     void theStoreKeepsWritingWhenACompactionMeetsACorruptPageAndSalvageRemovesIt() {
         store.write(new WriteBatch().deleteRange(Space.BLOCKS, key(23), key(ROWS)), Durability.SYNC);
         for (int i = 0; i < 2; i++) {

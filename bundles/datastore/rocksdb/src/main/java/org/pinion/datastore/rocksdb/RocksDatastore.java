@@ -31,9 +31,11 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -46,7 +48,7 @@ import org.pinion.spi.observations.FigureSource;
         service = {Datastore.class, ProblemSource.class, FigureSource.class},
         configurationPid = "org.pinion.datastore.rocksdb",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class RocksDatastore extends ForwardingDatastore implements ProblemSource, FigureSource {
+public final class RocksDatastore extends ForwardingDatastore implements ScrubbableStore, ProblemSource, FigureSource {
     private final PackingStore store;
     private final Workers sealer;
     private final FullDisk fullDisk;
@@ -99,6 +101,11 @@ public final class RocksDatastore extends ForwardingDatastore implements Problem
         return chosen instanceof String path && Path.of(path).isAbsolute()
                 ? Path.of(path)
                 : folder.own().resolve("data");
+    }
+
+    @Override
+    public Cursor<Long> beginScrub() {
+        return new TableScrub(store.engine());
     }
 
     @Override

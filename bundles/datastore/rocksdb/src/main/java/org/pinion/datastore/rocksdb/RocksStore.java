@@ -16,6 +16,7 @@ package org.pinion.datastore.rocksdb;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -225,6 +226,18 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
     @Nullable
     String writeFailure() {
         return writeFailure;
+    }
+
+    /** The table files that are in use. */
+    List<Path> tables() {
+        RocksEngine engine = acquire().engine;
+        try {
+            return engine.db().getLiveFilesMetaData().stream()
+                    .map(file -> Path.of(file.path(), file.fileName()))
+                    .toList();
+        } finally {
+            leave();
+        }
     }
 
     TableDamage damage() {

@@ -39,6 +39,7 @@ import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
 
 class CorruptRowsTest {
     private static final int PACKED = 32 << 10;
@@ -93,6 +94,32 @@ class CorruptRowsTest {
         assertThat(corruptOnGet(store, Space.BLOCKS, 19, bytes)).isEmpty();
         assertThat(ScanResult.of(store, Space.BLOCKS))
                 .isEqualTo(new ScanResult(IntStream.range(0, 19).boxed().toList(), List.of(), 0));
+    }
+
+    @Test
+    void aScrubFindsTheCorruptTableThatTheCacheHidesFromReads() throws IOException {
+        put(IntStream.range(0, 300), INLINE);
+        flip(".*sst", INLINE);
+        assertThat(corruptOnGet(store, Space.BLOCKS, 300, INLINE)).isEmpty();
+        assertThat(scrub()).isGreaterThan(300L * INLINE);
+
+        Path table = DiskFaults.largest(folder, ".*sst");
+        DiskFaults.flipBit(table, DiskFaults.find(table, value(50, INLINE)) + 100);
+
+        assertThat(corruptOnGet(store, Space.BLOCKS, 300, INLINE)).isEmpty();
+        assertThatThrownBy(this::scrub).isInstanceOf(CorruptDataException.class);
+        assertThat(store.engine().damage().describe())
+                .contains(table.getFileName().toString());
+    }
+
+    private long scrub() {
+        long bytes = 0;
+        try (Cursor<Long> tables = new TableScrub(store.engine())) {
+            for (Long read = tables.next(); read != null; read = tables.next()) {
+                bytes += read;
+            }
+        }
+        return bytes;
     }
 
     @Test

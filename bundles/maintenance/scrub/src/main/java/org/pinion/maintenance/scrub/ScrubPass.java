@@ -16,8 +16,12 @@ package org.pinion.maintenance.scrub;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
@@ -38,6 +42,11 @@ final class ScrubPass {
     private final PinVerifier verifier;
     private final Deque<Pin> upcoming = new ArrayDeque<>();
     private boolean mayHaveQueued = true;
+
+    /** What is left of the datastore's part of the pass; null before it has begun. */
+    private @Nullable Cursor<Long> files;
+
+    private boolean filesDone;
 
     /** Loads the stored position; blocks on the disk. */
     ScrubPass(ScrubServices services, ScrubRows rows) {
@@ -61,6 +70,7 @@ final class ScrubPass {
     void begin() {
         progress.begin(services.now());
         upcoming.clear();
+        filesDone = false;
         verifier.forgetBlocks();
         checkpoint();
         LOG.info("scrub started");
@@ -93,6 +103,8 @@ final class ScrubPass {
         if (queued != null) {
             verifier.forgetBlocks();
             services.pins().get().get(queued).ifPresent(verifier::begin);
+        } else if (progress.running && progress.position == null && !filesDone) {
+            return verifyNextFile();
         } else if (progress.running) {
             nextPin();
         } else {
@@ -100,6 +112,33 @@ final class ScrubPass {
             return -1;
         }
         return LOOKUP_COST;
+    }
+
+    /** Precedes the pins, whose blocks may come from the datastore's cache. A restart repeats it. */
+    private long verifyNextFile() {
+        if (files == null) {
+            files = services.store().get() instanceof ScrubbableStore store ? store.beginScrub() : Cursor.empty();
+        }
+        Cursor<Long> current = files;
+        try {
+            Long bytes = current.next();
+            if (bytes != null) {
+                return bytes;
+            }
+            filesDone = true;
+        } catch (CorruptDataException corrupt) {
+            String message = "the scrub found damage that it cannot repair: " + corrupt.getMessage();
+            LOG.error("{}", message);
+            services.publish("scrub.damaged", Map.of("message", message));
+            return LOOKUP_COST;
+        } catch (ClusterException unavailable) {
+            files = null;
+            current.close();
+            throw unavailable;
+        }
+        files = null;
+        current.close();
+        return 0;
     }
 
     private void nextPin() {

@@ -20,6 +20,7 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.SELF;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +39,10 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
@@ -122,6 +126,42 @@ class ScrubTest {
 
     private List<String> problems() {
         return scrub.problems().stream().map(Problem::code).toList();
+    }
+
+    @Test
+    void eachScrubVerifiesTheDatastoresFilesAtItsRateBeforeThePinsAndGoesOnAfterADamagedOne() {
+        FileStore store = new FileStore();
+        services.put(Datastore.class, store);
+        Cid root = pin(parent(leaves(2)));
+
+        scrubFor(1);
+        assertThat(store.verified).containsExactly(1, 2);
+        assertThat(node.reads).isEmpty();
+        executors.advance(Duration.ofSeconds(10));
+        assertThat(node.reads).contains(root);
+
+        scrubFor(10);
+        assertThat(store.verified).containsExactly(1, 2, 3, 1, 2, 3);
+    }
+
+    /** Has a damaged file, and two that take two seconds each. */
+    private static final class FileStore extends ForwardingDatastore implements ScrubbableStore {
+        final List<Integer> verified = new ArrayList<>();
+
+        FileStore() {
+            super(new TrackerFakes.Store());
+        }
+
+        @Override
+        public Cursor<Long> beginScrub() {
+            return Cursor.of(List.of(1, 2, 3)).map(file -> {
+                verified.add(file);
+                if (file == 1) {
+                    throw new CorruptDataException("file 1 is damaged", null, null);
+                }
+                return 2 * RATE;
+            });
+        }
     }
 
     @Test
