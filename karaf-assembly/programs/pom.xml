@@ -40,6 +40,11 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.host</artifactId>
     </dependency>
+    <!-- What init finds by ServiceLoader to redeem an invitation. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.invitations</artifactId>
+    </dependency>
     <!-- What the commands on a stopped peer's state find by ServiceLoader. -->
     <dependency>
       <groupId>org.pinion</groupId>

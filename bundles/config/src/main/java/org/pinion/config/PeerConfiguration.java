@@ -13,6 +13,7 @@
  */
 package org.pinion.config;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Hashtable;
@@ -32,8 +33,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.config.discovery.BundleSchemas;
 import org.pinion.config.file.PeerPaths;
+import org.pinion.config.file.PendingJoin;
 import org.pinion.config.identity.IdentityFile;
 import org.pinion.config.identity.PeerSecrets;
+import org.pinion.config.init.MemberTemplate;
 import org.pinion.config.live.ConfigAdminListener;
 import org.pinion.config.live.ConfigLog;
 import org.pinion.config.live.FrameworkComponentWatch;
@@ -45,15 +48,21 @@ import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ClusterSecretHex;
 import org.pinion.config.view.FollowerTemplateBuilder;
 import org.pinion.config.view.SchemaCatalog;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.FollowerTemplates;
 import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.MemberTemplates;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.SettingsCatalog;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
 
 /**
  * Reads the peer's files at start, offers {@link PeerFolder}, {@link Secrets}, {@link ClusterConfig} and {@link LiveConfig},
@@ -86,7 +95,7 @@ public final class PeerConfiguration {
             return;
         }
         List<String> faults = new ArrayList<>();
-        DaemonFlags flags = flags(faults);
+        DaemonFlags flags = flags(Path.of(folder), faults);
         Map<String, String> environment = System.getenv();
         BundleSchemas declared = new BundleSchemas(context, Path.of(folder));
         LoadedConfig loaded = LoadedConfig.of(Path.of(folder), environment, flags, declared.schema());
@@ -122,11 +131,19 @@ public final class PeerConfiguration {
                 SynchronousConfigurationListener.class, new ConfigAdminListener(started, publisher, events), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
-        FollowerTemplates templates =
-                () -> parts.of(Peers.class).call(peers -> new FollowerTemplateBuilder(started.current()).create(peers));
+        FollowerTemplates templates = () -> parts.of(Peers.class)
+                .call(peers -> new FollowerTemplateBuilder(started.current(), invitedPeers()).create(peers));
         registrations.add(context.registerService(FollowerTemplates.class, templates, null));
+        MemberTemplates members = (trust, peers) ->
+                MemberTemplate.of(started.current(), trust, peers).toJson();
+        registrations.add(context.registerService(MemberTemplates.class, members, null));
         Hashtable<String, Object> onReload = new Hashtable<>(Map.of("pinion.signal", "USR1"));
         registrations.add(context.registerService(Runnable.class, started::reloadBySignal, onReload));
+    }
+
+    private Map<PeerId, Boolean> invitedPeers() {
+        ClusterRecords records = parts.of(ClusterRecords.class).now();
+        return records == null ? Map.of() : TrustRecord.readAll(records.scan(TrustRecord.TABLE, ""));
     }
 
     /** What started the framework exits with the code that it finds there. Returns at once. */
@@ -139,13 +156,38 @@ public final class PeerConfiguration {
         }
     }
 
-    private DaemonFlags flags(List<String> faults) {
+    private DaemonFlags flags(Path folder, List<String> faults) {
         try {
-            return DaemonFlags.of(context::getProperty);
-        } catch (IllegalArgumentException e) {
+            DaemonFlags given = DaemonFlags.of(context::getProperty);
+            String join = PendingJoin.read(folder);
+            if (join.isEmpty()) {
+                return given;
+            }
+            endJoinWhenReady(folder);
+            return given.bootstrap().isEmpty()
+                    ? DaemonFlags.of(name -> name.equals("pinion.bootstrap") ? join : context.getProperty(name))
+                    : given;
+        } catch (IOException | IllegalArgumentException e) {
             faults.add(LoadedConfig.text(e));
             return DaemonFlags.NONE;
         }
+    }
+
+    /** Once an invited peer is a member, it starts from its own log. */
+    private void endJoinWhenReady(Path folder) {
+        Part<Consensus> consensus = parts.of(Consensus.class);
+        consensus.listen(() -> {
+            Consensus running = consensus.now();
+            if (running != null) {
+                running.ready().thenRun(() -> {
+                    try {
+                        PendingJoin.delete(folder);
+                    } catch (IOException e) {
+                        events.error("deleting the pending join in " + PeerPaths.own(folder), e);
+                    }
+                });
+            }
+        });
     }
 
     /** The new service is there before the old one goes. */

@@ -26,6 +26,7 @@ import org.pinion.config.check.UnsupportedListenAddresses;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.identity.IdentityFile;
+import org.pinion.config.init.MemberInitializer;
 import org.pinion.config.init.PeerInitializer;
 import org.pinion.config.listeners.BindCheck;
 import org.pinion.config.load.ComponentSelection;
@@ -36,15 +37,23 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ConfigFiles;
+import org.pinion.spi.config.InvitationRedeemer;
+import org.pinion.spi.config.MemberFiles;
 
 /** Reads and creates a peer's files for the command-line programs, which run without an OSGi framework. */
-public final class PeerFiles implements ConfigFiles {
+public final class PeerFiles implements ConfigFiles, MemberFiles {
     /** For {@code ServiceLoader}. */
     public PeerFiles() {}
 
     @Override
     public InitResult init(Path folder, InitOptions options) throws IOException {
         return new PeerInitializer(folder, options).createAll();
+    }
+
+    @Override
+    public InitResult init(Path folder, InitOptions options, String invitation, InvitationRedeemer redeemer)
+            throws IOException {
+        return new MemberInitializer(folder, options).join(invitation, redeemer);
     }
 
     @Override

@@ -30,6 +30,7 @@ import org.pinion.ipld.multiformats.PublicKey;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.DialGate;
+import org.pinion.libp2p.api.GuestAccess;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.NetworkException;
@@ -204,6 +205,11 @@ public final class RoutedHost implements Host {
     @Override
     public List<NetworkHistogram> histograms() {
         return host.histograms();
+    }
+
+    @Override
+    public Optional<GuestAccess> guests() {
+        return host.guests();
     }
 
     @Override

@@ -31,6 +31,7 @@ import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.file.PeerPaths;
+import org.pinion.config.file.PendingJoin;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
@@ -52,12 +53,13 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.ConfigFiles.InitResult;
+import org.pinion.spi.datastore.DurableFiles;
 
 /** Makes service.json, identity.json and peerstore as the reference's {@code init}. Nothing is written before all is checked. */
 public final class PeerInitializer {
     private static final String EMBEDDED = "ipfs_connector.embedded";
     /** The bootstrap peers and the delegated router that Kubo uses beside its DHT. */
-    private static final Map<String, List<String>> KUBO_DEFAULTS = Map.of(
+    static final Map<String, List<String>> KUBO_DEFAULTS = Map.of(
             "routing_bootstrap",
             List.of(
                     "/dnsaddr/bootstrap.libp2p.io/p2p/QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN",
@@ -84,7 +86,27 @@ public final class PeerInitializer {
     /** All three files with a whole configuration. */
     public InitResult createAll() throws IOException {
         prepare();
-        Path peerstore = folder.resolve(ClusterSettingsReader.peerstore(get("cluster")));
+        IdentityFile identity = write(toJson());
+        writePeerstore();
+        PendingJoin.delete(folder);
+        return new InitResult(identity.id(), lines);
+    }
+
+    /** The files of an invited peer. The last one is service.json, so that the peer cannot start with some of them. */
+    InitResult createMember(MemberTemplate template) throws IOException {
+        prepare();
+        new TemplateMerge(folder, schema, options, sections, lines).apply(template);
+        writePeerstore();
+        if (options.consensus().equals("raft")) {
+            get("consensus.raft").set("init_peerset", List.of());
+            PendingJoin.write(folder, options.peers());
+        } else {
+            PendingJoin.delete(folder);
+        }
+        return new InitResult(write(toJson()).id(), lines);
+    }
+
+    private Map<String, @Nullable Object> toJson() {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         for (String type : Schema.TYPES) {
             sections.forEach((label, values) -> {
@@ -94,9 +116,7 @@ public final class PeerInitializer {
                 }
             });
         }
-        IdentityFile identity = write(json);
-        writePeerstore(peerstore);
-        return new InitResult(identity.id(), lines);
+        return json;
     }
 
     /** A configuration that only names its source. */
@@ -105,6 +125,7 @@ public final class PeerInitializer {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("source", url);
         IdentityFile identity = write(json);
+        PendingJoin.delete(folder);
         return new InitResult(identity.id(), lines);
     }
 
@@ -139,7 +160,8 @@ public final class PeerInitializer {
         return notes;
     }
 
-    private void prepare() throws IOException {
+    /** Checks the options and chooses the values; writes nothing. */
+    void prepare() throws IOException {
         checkOptions();
         Path file = folder.resolve(ServiceFile.FILE);
         if (Files.exists(file) && !options.force()) {
@@ -322,17 +344,21 @@ public final class PeerInitializer {
         return peers;
     }
 
-    private IdentityFile write(Map<String, @Nullable Object> json) throws IOException {
-        Path service = folder.resolve(ServiceFile.FILE);
-        boolean newIdentity = IdentityFile.isMissing(folder);
-        IdentityFile identity;
+    /** The folder's identity, or a new one that is not saved yet. */
+    static IdentityFile identity(Path folder, Map<String, String> environment) throws IOException {
         try {
-            identity = newIdentity
-                    ? IdentityFile.generate().withEnvironment(options.environment())
-                    : IdentityFile.load(folder, options.environment(), Map.of());
+            return IdentityFile.isMissing(folder)
+                    ? IdentityFile.generate().withEnvironment(environment)
+                    : IdentityFile.load(folder, environment, Map.of());
         } catch (IllegalArgumentException e) {
             throw bad(LoadedConfig.text(e));
         }
+    }
+
+    private IdentityFile write(Map<String, @Nullable Object> json) throws IOException {
+        Path service = folder.resolve(ServiceFile.FILE);
+        boolean newIdentity = IdentityFile.isMissing(folder);
+        IdentityFile identity = identity(folder, options.environment());
         PrivateFiles.createFolder(folder);
         if (Files.exists(service)) {
             lines.add("previous configuration kept as " + PrivateFiles.backUp(service) + ".");
@@ -346,7 +372,8 @@ public final class PeerInitializer {
         return identity;
     }
 
-    private void writePeerstore(Path file) throws IOException {
+    private void writePeerstore() throws IOException {
+        Path file = folder.resolve(ClusterSettingsReader.peerstore(get("cluster")));
         if (Files.exists(file) && Files.size(file) > 0) {
             lines.add("previous peerstore kept as " + PrivateFiles.backUp(file) + ".");
         }
@@ -355,6 +382,7 @@ public final class PeerInitializer {
                 .map(Multiaddr::toString)
                 .toList();
         Files.write(file, addresses);
+        DurableFiles.sync(file);
         lines.add(
                 options.peers().isEmpty()
                         ? "new empty peerstore written to " + file + "."

@@ -80,8 +80,11 @@ public final class FollowerTemplateBuilder {
     private final ConfigRevision running;
     private final LoadedConfig loaded;
     private final Schema schema;
+    private final Map<PeerId, Boolean> invited;
 
-    public FollowerTemplateBuilder(ConfigRevision running) {
+    /** {@code invited} says whether each peer that joined by invitation is still trusted. */
+    public FollowerTemplateBuilder(ConfigRevision running, Map<PeerId, Boolean> invited) {
+        this.invited = invited;
         this.running = running;
         this.loaded = running.loaded();
         this.schema = loaded.schema();
@@ -122,6 +125,8 @@ public final class FollowerTemplateBuilder {
             trusted.add(self);
         }
         listed.forEach(peer -> trusted.add(PeerId.parse(peer)));
+        trusted.addAll(invited.keySet());
+        trusted.removeIf(peer -> !invited.getOrDefault(peer, true));
         if (trusted.isEmpty()) {
             throw refusal("this peer is a follower and trusts no other peer; ask a peer that writes");
         }

@@ -53,6 +53,7 @@ class FollowerTemplateBuilderTest {
     Path root;
 
     private PeerDir owner;
+    private Map<PeerId, Boolean> invited = Map.of();
     private List<String> ownAddresses =
             List.of("/ip4/127.0.0.1/tcp/9096", "/ip4/10.0.0.5/tcp/9096", "/dns4/a.example.org/tcp/9096");
     private CompletableFuture<List<SettingDifference>> differences = CompletableFuture.completedFuture(List.of());
@@ -87,7 +88,7 @@ class FollowerTemplateBuilderTest {
                 new Class<?>[] {Peers.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("id") ? CompletableFuture.completedFuture(self) : differences);
-        return new FollowerTemplateBuilder(candidate(owner.path(), Map.of()))
+        return new FollowerTemplateBuilder(candidate(owner.path(), Map.of()), invited)
                 .create(peers)
                 .toCompletableFuture()
                 .join();
@@ -116,6 +117,13 @@ class FollowerTemplateBuilderTest {
                 .containsExactly("/dns4/a.example.org/tcp/9096/p2p/" + SELF, "/ip4/10.0.0.6/tcp/9096/p2p/" + OTHER);
         assertThat(follower.loaded().values("informer.tags").get("tags")).isEqualTo(Map.of("region", "default"));
         assertThat(template.warnings()).isEmpty();
+    }
+
+    @Test
+    void followersTrustInvitedPeersUntilThatTrustIsWithdrawn() {
+        invited = Map.of(PeerId.parse(VOLUNTEER), true, PeerId.parse(OTHER), false);
+
+        assertThat(template().json()).contains(SELF, VOLUNTEER).doesNotContain(OTHER);
     }
 
     @Test

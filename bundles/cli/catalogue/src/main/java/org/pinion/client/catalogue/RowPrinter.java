@@ -55,12 +55,22 @@ final class RowPrinter {
                 call.print(JsonRows.json(row, true) + "\n");
             } else if (!form.template().isEmpty()) {
                 filled(row).lines().forEach(text -> call.print(line(text) + "\n"));
+                hint(row);
             } else if (row instanceof Map<?, ?> fields) {
                 call.print(first ? "" : "\n");
                 fields("", fields);
             } else {
                 call.print(line(JsonRows.text(row)) + "\n");
             }
+        }
+    }
+
+    /** The field {@code hint} goes to standard error, so that a script captures only the template's text. */
+    private void hint(Object row) {
+        String hint = JsonRows.text(row, "hint");
+        if (!hint.isEmpty()) {
+            call.output().flush();
+            hint.lines().forEach(text -> call.surroundings().progress().println(line(text)));
         }
     }
 

@@ -32,6 +32,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.ConfigFiles.InitResult;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -45,7 +46,9 @@ import picocli.CommandLine.ParentCommand;
             "new key unless it exists, and an empty peerstore. Given a URL, service.json contains only that URL,",
             "and the configuration is fetched from it at every start.",
             "",
-            "The cluster secret is generated unless CLUSTER_SECRET is set or --custom-secret prompts for it."
+            "The cluster secret is generated unless CLUSTER_SECRET is set or --custom-secret prompts for it.",
+            "With --join, the secret, the consensus, the kind of IPFS node and the shared settings come from the",
+            "cluster that issued the invitation."
         })
 final class InitCommand implements Callable<Integer> {
     private static final String SECRET = "CLUSTER_SECRET";
@@ -85,12 +88,18 @@ final class InitCommand implements Callable<Integer> {
     @Option(names = "--randomports", description = "choose free ports for all listeners")
     private boolean randomPorts;
 
+    @Mixin
+    private JoinOption join = new JoinOption();
+
     @Parameters(paramLabel = "[http-source-url]", arity = "0..*")
     private List<String> arguments = List.of();
 
     @Override
     public Integer call() throws IOException {
         Path folder = program.folder();
+        if (join.isGiven(program.surroundings)) {
+            return join(folder);
+        }
         List<Multiaddr> addresses = addresses();
         Path service = folder.resolve("service.json");
         boolean exists = Files.exists(service);
@@ -107,6 +116,16 @@ final class InitCommand implements Callable<Integer> {
         } finally {
             lock.close();
         }
+    }
+
+    private int join(Path folder) throws IOException {
+        String store = datastore == null ? DefaultDatastore.choose(program.surroundings) : chooseDatastore();
+        InitOptions flags = new InitOptions(
+                consensus, store, ipfs, "", randomPorts, List.of(), force, program.surroundings.environment());
+        InitResult result = join.run(program.surroundings, folder, flags, arguments);
+        result.lines().forEach(program.surroundings.err()::println);
+        program.surroundings.err().print(program.nextStep(false)); // The lines say whether it needs Kubo.
+        return 0;
     }
 
     private List<Multiaddr> addresses() {
@@ -155,6 +174,7 @@ final class InitCommand implements Callable<Integer> {
                 ? Providers.configFiles().init(folder, options)
                 : Providers.configFiles().initFromSource(folder, arguments.get(0), options);
         result.lines().forEach(program.surroundings.err()::println);
+        program.surroundings.err().print(program.nextStep(ipfs.equals("kubo") && arguments.isEmpty()));
         return 0;
     }
 }

@@ -155,8 +155,9 @@ class MainTest {
         assertThat(run("--config", peer(), "init")).isZero();
         assertThat(out()).isEmpty();
         assertThat(err())
-                .isEqualTo("configuration written to " + peer() + "/service.json.\nnew identity written to " + peer()
-                        + "/identity.json\nnew empty peerstore written to " + peer() + "/peerstore.\n");
+                .startsWith("configuration written to " + peer() + "/service.json.\nnew identity written to " + peer()
+                        + "/identity.json\nnew empty peerstore written to " + peer() + "/peerstore.\n")
+                .endsWith("ipfs-cluster-service --config " + peer() + " daemon\n");
         assertThat(run("-c", peer(), "id")).isZero();
         assertThat(out()).matches("12D3KooW\\w{44}\n");
         assertThat(run("-c", peer(), "config", "check")).isZero();

@@ -69,6 +69,7 @@ import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -81,6 +82,7 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -102,6 +104,7 @@ import org.slf4j.LoggerFactory;
             TrustPolicy.class,
             History.class,
             NamedCluster.class,
+            RecordListener.class,
             ProblemSource.class,
             FigureSource.class
         },
@@ -109,7 +112,14 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
 public final class CrdtConsensus
-        implements Consensus, Membership, TrustPolicy, History, NamedCluster, ProblemSource, FigureSource {
+        implements Consensus,
+                Membership,
+                TrustPolicy,
+                History,
+                NamedCluster,
+                RecordListener,
+                ProblemSource,
+                FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
     /** The problem code for a peer that lags behind the others. */
     private static final String BEHIND = "crdt-behind";
@@ -260,6 +270,7 @@ public final class CrdtConsensus
             return;
         }
         try {
+            trust.loadInvited(now.store());
             Replica replica = new Replica(now);
             LOG.info(
                     "the CRDT has {} heads, the highest at {}, and {} pins",
@@ -368,6 +379,14 @@ public final class CrdtConsensus
     @Override
     public void distrust(PeerId distrusted) {
         trust.distrust(distrusted);
+    }
+
+    @Override
+    public void changed(String table, String key) {
+        Datastore store = table.equals(TrustRecord.TABLE) ? datastore.now() : null;
+        if (store != null) {
+            trust.loadInvited(store);
+        }
     }
 
     /** Sets the listeners in tests; in a running peer the framework injects them. */

@@ -16,6 +16,7 @@ package org.pinion.libp2p.api;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -84,6 +85,11 @@ public interface Host extends Identity, Dialer, AutoCloseable {
     /** How the numbers are spread of which it keeps that; empty if it keeps none. */
     default List<NetworkHistogram> histograms() {
         return List.of();
+    }
+
+    /** Admits guests and connects as one; empty if this host does not support that. */
+    default Optional<GuestAccess> guests() {
+        return Optional.empty();
     }
 
     /** Closes listeners, connections and threads; returns when they are gone. Must not be called on an event loop. */

@@ -36,6 +36,7 @@ import org.pinion.ipld.multiformats.PublicKey;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.DialGate;
+import org.pinion.libp2p.api.GuestAccess;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.HostSettings;
@@ -59,6 +60,7 @@ import org.pinion.libp2p.host.relay.RelayClient;
 import org.pinion.libp2p.host.relay.Reservations;
 import org.pinion.libp2p.host.swarm.Circuit;
 import org.pinion.libp2p.host.swarm.Dials;
+import org.pinion.libp2p.host.swarm.GuestConnections;
 import org.pinion.libp2p.host.swarm.Listeners;
 import org.pinion.libp2p.host.swarm.MuxedConnection;
 import org.pinion.libp2p.host.swarm.Resolver;
@@ -171,6 +173,11 @@ final class NettyHost implements Host {
     @Override
     public void relay(boolean wanted) {
         reaching.relay(wanted);
+    }
+
+    @Override
+    public Optional<GuestAccess> guests() {
+        return Optional.of(new GuestConnections(group, upgrader, resolver, settings.dialTimeout()));
     }
 
     @Override

@@ -13,17 +13,22 @@
  */
 package org.pinion.consensus.crdt.support;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.datastore.Datastore;
 
-/** The trusted peers: this peer, the configured ones, and those added at run time. Thread-safe. */
+/** The trusted peers: this peer, the configured ones, the invited ones, and those added at run time. Thread-safe. */
 public final class TrustedPeers implements TrustPolicy {
     private final PeerId self;
     private final Set<PeerId> added = ConcurrentHashMap.newKeySet();
     private final Set<PeerId> removed = ConcurrentHashMap.newKeySet();
     private volatile CrdtSettings settings;
+    private volatile Map<PeerId, Boolean> invited = Map.of();
 
     public TrustedPeers(PeerId self, CrdtSettings settings) {
         this.self = self;
@@ -35,13 +40,18 @@ public final class TrustedPeers implements TrustPolicy {
         settings = newSettings;
     }
 
+    /** Reads the trust in invited peers from the cluster records. Blocks on the datastore. */
+    public synchronized void loadInvited(Datastore store) {
+        invited = TrustRecord.readAll(RecordRows.records(store, TrustRecord.TABLE, ""));
+    }
+
     @Override
     public boolean isTrusted(PeerId peer) {
         CrdtSettings now = settings;
         return peer.equals(self)
                 || now.trustAll()
                 || added.contains(peer)
-                || now.trustedPeers().contains(peer) && !removed.contains(peer);
+                || (invited.getOrDefault(peer, now.trustedPeers().contains(peer)) && !removed.contains(peer));
     }
 
     @Override

@@ -16,7 +16,6 @@ package org.pinion.libp2p.host.autonat;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.KeyType;
@@ -27,11 +26,9 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
 import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.SecureChannel;
-import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.autonat.AddressMessage.Answer;
 import org.pinion.libp2p.host.exchange.Exchange;
 import org.pinion.libp2p.host.identify.Proto;
-import org.pinion.libp2p.host.mux.RawStream;
 import org.pinion.libp2p.host.swarm.Dials;
 import org.pinion.libp2p.host.swarm.MuxedConnection;
 import org.pinion.libp2p.host.swarm.Resolver;
@@ -105,7 +102,7 @@ public final class OtherIdentity implements AutoNatService.DialBack, AddressServ
                     new ReceiveBudget(MAX_RECEIVED_BYTES));
             dials = new Dials(
                     group,
-                    new Upgrader(settings, new NoInterest()),
+                    new Upgrader(settings, new Upgrader.OutboundOnly()),
                     resolver,
                     new Dials.Limits(Duration.ofSeconds(AutoNatService.DIAL_SECONDS), MAX_DIALS));
         }
@@ -121,26 +118,6 @@ public final class OtherIdentity implements AutoNatService.DialBack, AddressServ
         }
         if (open != null) {
             open.close();
-        }
-    }
-
-    private static final class NoInterest implements Upgrader.Events {
-        @Override
-        public boolean connectionOpened(MuxedConnection connection) {
-            return true;
-        }
-
-        @Override
-        public void streamOpened(MuxedConnection connection, RawStream stream) {
-            stream.reset(Stream.RESET_NONE);
-        }
-
-        @Override
-        public void connectionClosed(MuxedConnection connection, NetworkException reason) {}
-
-        @Override
-        public Set<String> of(PeerId peer) {
-            return Set.of();
         }
     }
 }

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +33,12 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.host.multistream.ConnectionNegotiation;
 import org.pinion.libp2p.host.noise.NoiseHandshakeHandler;
+import org.pinion.libp2p.host.pnet.GreetingSkipper;
+import org.pinion.libp2p.host.pnet.GuestKeyDetector;
 import org.pinion.libp2p.host.pnet.PnetHandler;
 import org.pinion.libp2p.host.secure.SecureOutcome;
 import org.pinion.libp2p.host.secure.SecureSettings;
@@ -48,11 +52,13 @@ final class Upgrade {
     private static final String GUARD = "guard";
 
     private final Upgrader.Shared shared;
-    private final Upgrader.Settings settings;
-    private final Upgrader.Events events;
     private final Optional<PeerId> expected;
     private final List<SecureChannel> secureChannels;
     private final CompletableFuture<MuxedConnection> result = new CompletableFuture<>();
+    // Both are replaced when the dialer turns out to be a guest.
+    private Upgrader.Settings settings;
+    private Upgrader.Events events;
+
     private String label = "";
     private String step = "the protocol negotiation";
     private String security = "";
@@ -134,6 +140,35 @@ final class Upgrade {
     }
 
     private void addSecurity(ChannelPipeline pipeline) {
+        Set<NetworkSecret> guestKeys = shared.guestKeys().keys();
+        if (shared.dialsAsGuest()) {
+            Runnable refused = () -> fail(new NetworkException(Reason.SECRET_DIFFERS, "the guest key was refused"));
+            pipeline.addBefore(GUARD, "guest", new GreetingSkipper(refused));
+        } else if (expected.isEmpty() && !guestKeys.isEmpty()) {
+            pipeline.addBefore(
+                    GUARD,
+                    "guest",
+                    new GuestKeyDetector(settings.secret(), guestKeys, key -> restartForGuest(pipeline, key)));
+        }
+        addNegotiation(pipeline);
+    }
+
+    /** Starts again under the guest's key, with a new nonce. Nothing of the dialer has been read yet. */
+    private void restartForGuest(ChannelPipeline pipeline, NetworkSecret key) {
+        Upgrader.Events guests = shared.guestKeys().events(key);
+        if (guests == null) {
+            return; // The key was just withdrawn, so the connection fails like one with any other wrong key.
+        }
+        if (settings.secret() != null) {
+            pipeline.remove("pnet");
+        }
+        pipeline.remove("security");
+        settings = GuestKeys.settings(settings, key);
+        events = guests;
+        addNegotiation(pipeline);
+    }
+
+    private void addNegotiation(ChannelPipeline pipeline) {
         if (settings.secret() != null) {
             pipeline.addBefore(GUARD, "pnet", new PnetHandler(settings.secret(), shared.random()));
         }

@@ -19,6 +19,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.SecureChannel;
+import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.mux.RawStream;
 import org.pinion.libp2p.host.tls.TlsSecurity;
 import org.pinion.libp2p.host.yamux.ReceiveBudget;
@@ -70,15 +72,57 @@ public final class Upgrader {
     }
 
     /** What all set-ups of a host share. */
-    record Shared(Settings settings, Events events, SecureRandom random, TlsSecurity tls) {}
+    record Shared(
+            Settings settings,
+            Events events,
+            SecureRandom random,
+            TlsSecurity tls,
+            GuestKeys guestKeys,
+            boolean dialsAsGuest) {}
+
+    /** The events of connections that serve no protocol and belong to no swarm. */
+    public static final class OutboundOnly implements Events {
+        @Override
+        public boolean connectionOpened(MuxedConnection connection) {
+            return true;
+        }
+
+        @Override
+        public void streamOpened(MuxedConnection connection, RawStream stream) {
+            stream.reset(Stream.RESET_NONE);
+        }
+
+        @Override
+        public void connectionClosed(MuxedConnection connection, NetworkException reason) {}
+
+        @Override
+        public Set<String> of(PeerId peer) {
+            return Set.of();
+        }
+    }
 
     private final Shared shared;
     /** Programs that only dial over TCP come without the classes behind this; they are loaded when it is started. */
     private volatile @Nullable QuicConnections quic;
 
     public Upgrader(Settings settings, Events events) {
+        this(settings, events, false);
+    }
+
+    private Upgrader(Settings settings, Events events, boolean dialsAsGuest) {
         SecureRandom random = new SecureRandom();
-        this.shared = new Shared(settings, events, random, new TlsSecurity(settings.key(), random));
+        this.shared = new Shared(
+                settings, events, random, new TlsSecurity(settings.key(), random), new GuestKeys(), dialsAsGuest);
+    }
+
+    /** The guest keys that inbound connections may use. */
+    GuestKeys guestKeys() {
+        return shared.guestKeys();
+    }
+
+    /** An upgrader with the same identity that dials as a guest. */
+    Upgrader asGuest(NetworkSecret key) {
+        return new Upgrader(GuestKeys.settings(shared.settings(), key), new OutboundOnly(), true);
     }
 
     /**

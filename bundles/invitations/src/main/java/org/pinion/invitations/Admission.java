@@ -1,0 +1,162 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.invitations;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.MemberTemplates;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+
+/**
+ * What an invited peer gets from the cluster: its settings, the members' addresses and, under CRDT, the members' trust. Any
+ * thread; every method may block.
+ */
+final class Admission {
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
+    private static final int MAX_PEERS = 32;
+    private static final int MAX_ADDRESSES_PER_PEER = 8;
+
+    private final Part<Host> host;
+    private final Part<Consensus> consensus;
+    private final Part<TrustPolicy> trust;
+    private final Part<ClusterRecords> records;
+    private final Part<MemberTemplates> templates;
+
+    Admission(Parts parts, Part<Host> host) {
+        this.host = host;
+        consensus = parts.of(Consensus.class);
+        trust = parts.of(TrustPolicy.class);
+        records = parts.of(ClusterRecords.class);
+        templates = parts.of(MemberTemplates.class);
+    }
+
+    /** Throws a {@link ClusterException} with the reason if this peer could not admit anybody now. */
+    void checkPossible() {
+        templates.get().create(Map.of(), List.of());
+        if (usesTrustRecords()) {
+            records.get().unavailable().ifPresent(reason -> {
+                throw new ClusterException(ErrorCode.UNAVAILABLE, "this peer cannot invite: " + reason);
+            });
+        }
+    }
+
+    /** Under Raft the secret alone admits a peer, and the first record would prevent a rollback to an earlier release. */
+    private boolean usesTrustRecords() {
+        return consensus.get() instanceof NamedCluster;
+    }
+
+    /** This peer's addresses at which it accepts guests; loopback only if it has no other. */
+    List<Multiaddr> ownAddresses() {
+        return dialable(host.get().addresses());
+    }
+
+    /** A relay is of no use to a guest, who lacks the secret of the relay's network. */
+    private static List<Multiaddr> dialable(List<Multiaddr> addresses) {
+        List<Multiaddr> direct = addresses.stream()
+                .filter(address -> (address.has("tcp") || address.has("dnsaddr")) && !address.has("p2p-circuit"))
+                .toList();
+        boolean onlyLoopback = direct.stream().allMatch(Admission::isLoopback);
+        return direct.stream()
+                .filter(address -> onlyLoopback || !isLoopback(address))
+                .limit(MAX_ADDRESSES_PER_PEER)
+                .toList();
+    }
+
+    static boolean isLoopback(Multiaddr address) {
+        return address.value("ip4").filter(ip -> ip.startsWith("127.")).isPresent()
+                || address.value("ip6").filter("::1"::equals).isPresent();
+    }
+
+    /** Makes the members trust a peer, and returns its template. */
+    String admit(PeerId peer) {
+        Map<PeerId, Boolean> changes = new LinkedHashMap<>(invitedPeers());
+        changes.remove(peer);
+        changes.put(host.get().id(), true);
+        String template = templates.get().create(changes, memberAddresses(peer));
+        if (usesTrustRecords()) {
+            write(new TrustRecord(peer, true));
+        }
+        return template;
+    }
+
+    private List<Multiaddr> memberAddresses(PeerId invited) {
+        Host own = host.get();
+        List<Multiaddr> addresses = new ArrayList<>();
+        ownAddresses().forEach(address -> addresses.add(address.withPeerId(own.id())));
+        consensus.get().peers().stream()
+                .filter(member -> !member.equals(own.id()) && !member.equals(invited))
+                .filter(trust.get()::isTrusted)
+                .limit(MAX_PEERS)
+                .forEach(member -> dialable(own.peerstore().addresses(member))
+                        .forEach(address -> addresses.add(address.withPeerId(member))));
+        return addresses;
+    }
+
+    /** Whether each peer that joined by invitation is still trusted; empty under Raft. */
+    Map<PeerId, Boolean> invitedPeers() {
+        return usesTrustRecords() ? TrustRecord.readAll(records.get().scan(TrustRecord.TABLE, "")) : Map.of();
+    }
+
+    /** Withdraws the trust in an invited peer on all members, and returns whether this peer trusts it nevertheless. */
+    boolean distrust(PeerId peer) {
+        if (!usesTrustRecords()) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "under raft every peer that has the cluster secret is trusted; remove the peer and replace the secret");
+        }
+        if (peer.equals(host.get().id())) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, peer + " is this peer; run the command on another one");
+        }
+        if (!invitedPeers().containsKey(peer)) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    peer + " did not join by invitation; remove it from consensus.crdt.trusted_peers on every peer");
+        }
+        write(new TrustRecord(peer, false));
+        return trust.get().isTrusted(peer);
+    }
+
+    private void write(TrustRecord record) {
+        try {
+            record.writeTo(records.get()).toCompletableFuture().get(WRITE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the peer is stopping", e);
+        } catch (ExecutionException e) {
+            throw ClusterException.of(e);
+        } catch (TimeoutException e) {
+            throw new ClusterException(
+                    ErrorCode.TIMEOUT,
+                    "the cluster record was not written within " + WRITE_TIMEOUT.toSeconds() + " s; try again",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.invitations;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.http.Exchange;
+
+/** An invitation leads to the cluster secret, so an API without credentials gives one only to clients on the peer's machine. */
+final class CallerCheck {
+    private static final List<String> PROXY_HEADERS =
+            List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via");
+    private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.]+|::1");
+    private static final Pattern LOOPBACK_ORIGIN =
+            Pattern.compile("(?i)https?://(localhost|127\\.[0-9.]+|\\[::1])(:[0-9]+)?");
+
+    private CallerCheck() {}
+
+    /** Throws a {@link ClusterException} unless the caller is authenticated or local. */
+    static void require(Exchange exchange) {
+        // The server issues tokens only to callers whose credentials it has checked.
+        if (exchange.token(Duration.ofSeconds(1)).isEmpty() && !isLocal(exchange.request())) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "an invitation gives access to the cluster secret, and this API has no basic_auth_credentials; set"
+                            + " them, or run \"ipfs-cluster-ctl peers invite\" on the peer's machine, against a loopback"
+                            + " address or a Unix socket and not through a proxy");
+        }
+    }
+
+    /** The client of a Unix socket has no address. A page's origin is checked against DNS rebinding and plain proxies. */
+    static boolean isLocal(Exchange.Request request) {
+        String remote = request.remote();
+        return (remote.isEmpty()
+                        || remote.equals("shell")
+                        || LOOPBACK.matcher(remote).matches())
+                && PROXY_HEADERS.stream().noneMatch(request.headers()::containsKey)
+                && request.header("origin")
+                        .map(LOOPBACK_ORIGIN.asMatchPredicate()::test)
+                        .orElse(true);
+    }
+}

@@ -1,0 +1,213 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.invitations;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.invitations.InvitationStore.Entry;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/** Declares and serves the endpoints and commands for invitations. All of them are for administrators. */
+@Component(name = "org.pinion.invitations", service = EndpointProvider.class, immediate = true)
+public final class Invitations implements EndpointProvider {
+    private static final String TAG = "Invitations";
+    private static final String EXPIRE_IN = "expire-in";
+    private static final Duration MIN_LIFETIME = Duration.ofSeconds(1);
+    private static final Duration MAX_LIFETIME = Duration.ofDays(30);
+
+    private static final ApiSchema OPEN =
+            ApiSchema.OBJECT.field("id", ApiSchema.STRING).field("expires", ApiSchema.TIME);
+    private static final ApiSchema CREATED = OPEN.field("invitation", ApiSchema.STRING)
+            .field("addresses", ApiSchema.arrayOf(ApiSchema.STRING).describedAs("Where the new peer will connect"))
+            .field("hint", ApiSchema.STRING.describedAs("The next steps, for a person"));
+    private static final ApiSchema OUTCOME = ApiSchema.OBJECT.field("message", ApiSchema.STRING);
+
+    private final Parts parts;
+    private final Part<Host> host;
+    private final EventLog events;
+    private final InvitationStore store;
+    private final Admission admission;
+    private final JoinServer server;
+
+    /** Accepts the invitations of earlier runs again. */
+    @Activate
+    public Invitations(
+            BundleContext context,
+            @Reference PeerFolder folder,
+            @Reference EventLog events,
+            @Reference Executors executors) {
+        this.events = events;
+        parts = new Parts(context);
+        host = parts.of(Host.class, "(pinion.host=cluster)");
+        store = new InvitationStore(folder.own().resolve("invitations"), executors.clock());
+        admission = new Admission(parts, host);
+        server = new JoinServer(store, admission, host, events::publish, executors);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.post(
+                                "InvitationCreate",
+                                "/invitations",
+                                "Creates an invitation with which one new peer joins: ipfs-cluster-service init --join INVITATION")
+                        .tag(TAG)
+                        .parameters(Parameter.query(
+                                EXPIRE_IN,
+                                ApiSchema.STRING.with("default", "24h"),
+                                "How long the invitation is valid, such as 30m; at most 720h"))
+                        .response(Payload.json(CREATED.named("NewInvitation")))
+                        .command(EndpointCommand.of("peers invite").shownAs("{invitation}"))
+                        .json(call -> {
+                            CallerCheck.require(call.exchange());
+                            return create(call.text(EXPIRE_IN));
+                        }),
+                Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")
+                        .tag(TAG)
+                        .response(Payload.lines(OPEN.named("OpenInvitation")))
+                        .command(EndpointCommand.of("invitations ls")
+                                .column("ID", "id")
+                                .column("EXPIRES", "expires"))
+                        .json(call -> list()),
+                Endpoint.delete("InvitationRevoke", "/invitations/{id}", "Revokes an invitation of this peer")
+                        .tag(TAG)
+                        .parameters(Parameter.path("id", "The ID from the list of invitations"))
+                        .response(Payload.json(OUTCOME))
+                        .command(EndpointCommand.of("invitations revoke", "id").shownAs("{message}"))
+                        .json(call -> revoke(call.text("id"))),
+                Endpoint.delete(
+                                "InvitedPeerDistrust",
+                                "/invited-peers/{peer}",
+                                "Withdraws, on all peers, the trust that an invitation gave a peer (crdt)")
+                        .tag(TAG)
+                        .parameters(Parameter.path("peer", "The peer's ID"))
+                        .response(Payload.json(OUTCOME))
+                        .command(EndpointCommand.of("peers distrust", "peer").shownAs("{message}"))
+                        .json(call -> distrust(call.text("peer"))));
+    }
+
+    Map<String, Object> create(String expireIn) {
+        Duration lifetime = GoDuration.parse(expireIn);
+        if (lifetime.compareTo(MIN_LIFETIME) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
+            throw new IllegalArgumentException(EXPIRE_IN + " is " + expireIn + "; it must be between 1s and 720h");
+        }
+        admission.checkPossible();
+        List<Multiaddr> addresses = admission.ownAddresses();
+        if (addresses.isEmpty() || host.get().guests().isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "this peer has no TCP address at which a new peer could join; add one to"
+                            + " cluster.listen_multiaddress or cluster.announce_multiaddress");
+        }
+        Entry entry = store.create(lifetime);
+        server.updateKeys();
+        publish("invitation.created", "invitation " + entry.id() + " was created and expires at " + entry.expires());
+        Map<String, Object> created = describe(entry);
+        created.put(
+                "invitation",
+                new Invitation(entry.key(), entry.expires(), host.get().id(), addresses).format());
+        created.put("addresses", addresses.stream().map(Multiaddr::toString).toList());
+        created.put("hint", hint(entry, addresses));
+        return created;
+    }
+
+    private static String hint(Entry entry, List<Multiaddr> addresses) {
+        String reach = addresses.stream().allMatch(Admission::isLoopback)
+                ? "Warning: this peer has only loopback addresses, so no other machine can join; see cluster.listen_multiaddress."
+                : "The new peer must be able to reach this one at "
+                        + addresses.stream().map(Multiaddr::toString).collect(Collectors.joining(" or ")) + ".";
+        return String.join(
+                "\n",
+                "Invitation " + entry.id() + " admits one peer until " + entry.expires()
+                        + ". Keep it private: that peer gets full access.",
+                reach,
+                "On the new machine, run:",
+                "  ipfs-cluster-service init --join INVITATION",
+                "  ipfs-cluster-service daemon");
+    }
+
+    List<Map<String, Object>> list() {
+        return store.unexpired().stream()
+                .filter(entry -> entry.usedBy() == null)
+                .map(Invitations::describe)
+                .toList();
+    }
+
+    private static Map<String, Object> describe(Entry entry) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", entry.id());
+        fields.put("expires", entry.expires().toString());
+        return fields;
+    }
+
+    Map<String, String> revoke(String id) {
+        Entry revoked = store.revoke(id)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        "this peer has no invitation with that ID; \"ipfs-cluster-ctl invitations ls\" on the peer that"
+                                + " created it lists the open ones"));
+        server.updateKeys();
+        String message = "invitation " + id + " was revoked";
+        if (revoked.usedBy() != null) {
+            message += ", but " + revoked.usedBy() + " has already used it and keeps the cluster secret";
+        }
+        return publish("invitation.revoked", message);
+    }
+
+    Map<String, String> distrust(String id) {
+        PeerId peer = PeerId.parse(id);
+        String message = admission.distrust(peer)
+                ? "the trust that " + peer + " got by invitation is withdrawn, but this peer still trusts everybody;"
+                        + " replace \"*\" in consensus.crdt.trusted_peers on every peer"
+                : peer + " is no longer trusted; it still has the cluster secret and can read the pin set";
+        return publish("invitation.distrusted", message);
+    }
+
+    private Map<String, String> publish(String type, String message) {
+        events.publish(new Event(type, Map.of("message", message)));
+        return Map.of("message", message);
+    }
+
+    /** Stops accepting guests. The invitations stay in their file. */
+    @Deactivate
+    public void close() {
+        server.close();
+        parts.close();
+    }
+}

@@ -1,0 +1,132 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.invitations;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.pinion.config.PeerFiles;
+import org.pinion.config.init.MemberTemplate;
+import org.pinion.config.load.ConfigRevision;
+import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.LoadedConfig;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
+import org.pinion.itests.testkit.fakes.TestFolder;
+import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.HostSettings;
+import org.pinion.libp2p.api.NetworkSecret;
+import org.pinion.libp2p.host.NettyHostFactory;
+import org.pinion.spi.config.ConfigFiles.InitOptions;
+import org.pinion.spi.config.MemberTemplates;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.records.ClusterRecords;
+
+/** A peer with real files, a real host on loopback and the invitations component, but without a consensus engine. */
+final class InvitingPeer implements AutoCloseable {
+    final MemoryClusterRecords records = new MemoryClusterRecords();
+    final Path folder;
+    final ConfigRevision config;
+    private final TestServices services = new TestServices();
+    Host host;
+    Invitations invitations;
+
+    InvitingPeer(Path folder, String consensus, String ipfs, Map<String, String> settings) throws IOException {
+        this.folder = folder;
+        new PeerFiles().init(folder, new InitOptions(consensus, "pebble", ipfs, "", false, List.of(), false, settings));
+        Files.createDirectories(folder.resolve("pinion"));
+        config = load(folder);
+        Class<?>[] types = consensus.equals("crdt")
+                ? new Class<?>[] {Consensus.class, NamedCluster.class}
+                : new Class<?>[] {Consensus.class};
+        services.put(Consensus.class, answering(Consensus.class, List.of(), types));
+        services.put(TrustPolicy.class, answering(TrustPolicy.class, false, TrustPolicy.class));
+        services.put(ClusterRecords.class, records);
+        services.put(
+                MemberTemplates.class,
+                (trust, peers) -> MemberTemplate.of(config, trust, peers).toJson());
+        host = openHost(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0")));
+        invitations = activate();
+    }
+
+    private static <T> T answering(Class<T> type, Object answer, Class<?>... types) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), types, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> proxy == arguments[0];
+                    case "hashCode" -> System.identityHashCode(proxy);
+                    default -> answer;
+                }));
+    }
+
+    /** Loads a folder as a daemon does, and fails if it has faults. */
+    static ConfigRevision load(Path folder) {
+        ConfigRevision loaded = ConfigRevision.first(LoadedConfig.of(folder, Map.of()), DaemonFlags.NONE);
+        if (!loaded.faults().isEmpty()) {
+            throw new AssertionError(loaded.faults());
+        }
+        return loaded;
+    }
+
+    String secret() {
+        return config.loaded().values("cluster").text("secret");
+    }
+
+    private Host openHost(List<Multiaddr> listen) throws IOException {
+        Host opened = new NettyHostFactory()
+                .open(HostSettings.of(Objects.requireNonNull(config.loaded().identity())
+                                .key())
+                        .withSecret(secret().isEmpty() ? null : NetworkSecret.ofHex(secret()))
+                        .withListen(listen));
+        services.remove(Host.class);
+        services.add(Host.class, () -> opened, Map.of("pinion.host", "cluster"));
+        return opened;
+    }
+
+    private Invitations activate() {
+        EventLog events = answering(EventLog.class, "", EventLog.class);
+        return new Invitations(services.context(), new TestFolder(folder), events, Executors.onClassPath());
+    }
+
+    String invite() {
+        return String.valueOf(invitations.create("1h").get("invitation"));
+    }
+
+    /** Replaces the host, as a change of the cluster section does. */
+    void restartHost() throws IOException {
+        List<Multiaddr> listen = host.listenAddresses();
+        host.close();
+        host = openHost(listen);
+    }
+
+    void restart() throws IOException {
+        invitations.close();
+        restartHost();
+        invitations = activate();
+    }
+
+    @Override
+    public void close() {
+        invitations.close();
+        host.close();
+    }
+}
