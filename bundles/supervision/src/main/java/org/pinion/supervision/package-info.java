@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Watches the components of a peer: which are there, why one is not, and when a start has failed. */
+/** Supervises the components of a peer: which are active, why one is not, and whether the start has failed. */
 @NullMarked
 package org.pinion.supervision;
 
