@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Words of a command line as options and arguments, by the rules of the reference. An own parser, because a library for
- * this takes longer to load than a whole command of ipfs-cluster-ctl takes to run. For one thread.
+ * this takes longer to load than a whole command of ipfs-cluster-ctl takes to run. As in Kubo, options of one letter can be
+ * combined, unless the word is the name of an option. For one thread.
  */
 public final class Options {
     private final Map<String, Option> known = new HashMap<>();
@@ -69,7 +70,9 @@ public final class Options {
                 parsed.arguments.addAll(words.subList(at + 1, words.size()));
                 break;
             }
-            boolean afterAll = lenient && !parsed.arguments.isEmpty() && !parsed.known.containsKey(name(word));
+            boolean afterAll = lenient
+                    && !parsed.arguments.isEmpty()
+                    && parsed.options(word).isEmpty();
             if (!isOption(word) || afterAll) {
                 parsed.arguments.add(word);
                 at++;
@@ -103,12 +106,37 @@ public final class Options {
         return equals < 0 ? word.substring(start) : word.substring(start, equals);
     }
 
-    /** Takes the option at a place, and gives the place of the next word. */
+    /** The option that a word names, or the several that it combines; only the last may take a value. Empty if unknown. */
+    private List<Option> options(String word) {
+        if (!isOption(word)) {
+            return List.of();
+        }
+        String name = name(word);
+        Option whole = known.get(name);
+        if (whole != null || word.startsWith("--")) {
+            return whole == null ? List.of() : List.of(whole);
+        }
+        List<Option> combined = new ArrayList<>();
+        for (int i = 0; i < name.length(); i++) {
+            Option option = known.get(name.substring(i, i + 1));
+            if (option == null || (!option.isFlag() && i < name.length() - 1)) {
+                return List.of();
+            }
+            combined.add(option);
+        }
+        return combined;
+    }
+
+    /** Takes the options of the word at a place, and gives the place of the next word. */
     private int take(List<String> words, int at) {
         String word = words.get(at);
-        Option option = known.get(name(word));
-        if (option == null) {
+        List<Option> options = options(word);
+        if (options.isEmpty()) {
             throw errors.unknown(word, name(word));
+        }
+        Option option = options.get(options.size() - 1);
+        for (Option flag : options.subList(0, options.size() - 1)) {
+            give(flag, "true");
         }
         int equals = word.indexOf('=');
         int next = at + 1;
@@ -123,8 +151,12 @@ public final class Options {
         } else {
             throw errors.noValue(word, name(word));
         }
-        given.computeIfAbsent(option, any -> new ArrayList<>(1)).add(option.checked(value, errors));
+        give(option, value);
         return next;
+    }
+
+    private void give(Option option, String value) {
+        given.computeIfAbsent(option, any -> new ArrayList<>(1)).add(option.checked(value, errors));
     }
 
     /** The words that are neither options nor their values. */

@@ -66,6 +66,22 @@ class OptionsTest {
     }
 
     @Test
+    void optionsOfOneLetterCanBeCombinedUnlessTheWordIsAName() {
+        Options combined = Options.among(KNOWN, List.of("a", "-ft", "one", "-fe=2", "-fx"), ERRORS);
+        assertThat(combined.flag("flag")).isTrue();
+        assertThat(combined.value("text")).isEqualTo("one");
+        assertThat(combined.values("each")).containsExactly("2");
+        assertThat(combined.arguments()).containsExactly("a", "-fx");
+
+        List<Option> overlapping = List.of(Option.flag("", "w"), Option.flag("", "t"), Option.text("", "", "wt"));
+        Options named = Options.strictly(overlapping, List.of("-wt", "5s"), ERRORS);
+        assertThat(named.value("wt")).isEqualTo("5s");
+        assertThat(named.has("w")).isFalse();
+        assertThatThrownBy(() -> strictly("-tf", "x")).hasMessage("unknown -tf tf");
+        assertThatThrownBy(() -> strictly("--ft", "x")).hasMessage("unknown --ft ft");
+    }
+
+    @Test
     void optionsBeforeACommandEndAtTheFirstArgument() {
         Options parsed = Options.before(KNOWN, List.of("-f", "command", "-f", "--unknown"), ERRORS);
         assertThat(parsed.flag("flag")).isTrue();

@@ -32,7 +32,7 @@ import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.SearchText;
 
 /**
- * The search and the order of a list of pins.
+ * The search and the order of a list of pins, as the query of a request gives them.
  *
  * @param text what to search for
  * @param order how to sort

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
+import org.pinion.api.server.dispatch.StartPages;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
@@ -208,6 +209,7 @@ final class ServerRegistry implements ProblemSource {
                 server = opened.server();
                 for (Multiaddr address : opened.server().addresses()) {
                     LOG.info("{} (HTTP): {}", api.name().toUpperCase(Locale.ROOT), address);
+                    StartPages.url(api, address).ifPresent(url -> LOG.info("open the console at {}", url));
                 }
                 recordResult(opened.failure());
                 if (before != null && before != server) {

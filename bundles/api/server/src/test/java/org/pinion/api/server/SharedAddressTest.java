@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpListening;
@@ -61,7 +62,7 @@ class SharedAddressTest {
     }
 
     /** Answers with its name. */
-    private static final class Named implements HttpApi {
+    private static class Named implements HttpApi {
         private final String name;
         private final List<Route> routes;
         private final CountDownLatch asked = new CountDownLatch(1);
@@ -113,6 +114,38 @@ class SharedAddressTest {
         public void fail(Exchange exchange, int status, String message) {
             answer(exchange, status, message);
         }
+    }
+
+    private static final class Pages extends Named implements BrowserApi {
+        Pages(HttpSettings settings) {
+            super("pages", settings, "GET /ui");
+        }
+
+        @Override
+        public String startPath() {
+            return "/ui";
+        }
+    }
+
+    @Test
+    void onlyABrowserIsSentFromTheRootToTheStartPage() throws IOException {
+        String browser = "Accept: text/html,*/*;q=0.8\r\n";
+        Multiaddr address = free();
+        add(new Named("rest", at(address), "GET /id"));
+        assertThat(Surroundings.get(address, "/", browser)).startsWith("HTTP/1.1 404");
+
+        add(new Pages(at(address)));
+
+        assertThat(Surroundings.get(address, "/", browser))
+                .startsWith("HTTP/1.1 302")
+                .contains("Location: ./ui\r\n");
+        assertThat(Surroundings.get(address, "/", "Accept: */*\r\n"))
+                .startsWith("HTTP/1.1 404")
+                .contains("rest not found");
+        assertThat(Surroundings.get(address, "/other", browser)).startsWith("HTTP/1.1 404");
+
+        add(new Named("site", at(address), "GET /"));
+        assertThat(Surroundings.get(address, "/", browser)).contains("site /");
     }
 
     /** Opens an API and gives its first address. */

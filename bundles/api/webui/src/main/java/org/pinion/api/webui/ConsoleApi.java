@@ -14,6 +14,7 @@
 package org.pinion.api.webui;
 
 import java.util.List;
+import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -26,7 +27,12 @@ import org.pinion.spi.http.Route;
  *
  * @param rest the REST API, whose listeners and users it shares
  */
-record ConsoleApi(HttpApi rest, List<Route> routes) implements HttpApi {
+record ConsoleApi(HttpApi rest, List<Route> routes) implements HttpApi, BrowserApi {
+    @Override
+    public String startPath() {
+        return "/ui";
+    }
+
     @Override
     public String name() {
         return "webui";

@@ -114,6 +114,14 @@ final class AddCommand {
         if (call.flag("wait") && !params.noPin() && root != null && root.cid() != null) {
             StatusWait.until(call, root.cid(), TrackerStatus.PINNED, fewest(root.cid(), params));
         }
+        boolean readByPerson = call.output().isTerminal()
+                && !quiet
+                && !quieter
+                && !call.encoding().isJson();
+        if (readByPerson && root != null && root.cid() != null) {
+            // For a CAR file the peer reports the bytes of its blocks, and a size only if the root is a file.
+            call.print(AddSummary.of(call, root.cid(), Math.max(root.size(), root.bytes())));
+        }
     }
 
     private void send(FileSource source, AddParams params) throws IOException {

@@ -16,9 +16,11 @@ package org.pinion.client.catalogue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.HealthCalls;
@@ -169,6 +171,11 @@ public abstract class CommandRun extends Invocation {
 
     /** Offsets of the times in the latest answer. */
     protected abstract Offsets offsets();
+
+    /** Where a browser reaches the REST API, without a slash at the end; empty if that is not known. */
+    protected Optional<URI> apiUrl() {
+        return Optional.empty();
+    }
 
     /** What there is for commands that read files. */
     protected abstract Surroundings surroundings();

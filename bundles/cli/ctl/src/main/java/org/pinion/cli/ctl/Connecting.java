@@ -13,6 +13,7 @@
  */
 package org.pinion.cli.ctl;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.pinion.client.Libp2pTransport;
 import org.pinion.client.Proxies;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.command.Options;
+import org.pinion.client.http.PathPrefix;
+import org.pinion.client.http.Urls;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.NetworkSecret;
 
@@ -62,6 +65,19 @@ final class Connecting {
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
         return hosts.stream().anyMatch(Connecting::isLibp2p) ? settings.withTransport(libp2p(secret)) : settings;
+    }
+
+    /** The URL of the API, without a slash at its end; empty unless it has a single address that a browser can open. */
+    static Optional<URI> url(ClientSettings settings) {
+        Multiaddr address = settings.endpoints().get(0);
+        if (settings.endpoints().size() > 1 || isLibp2p(address) || !address.has("tcp")) {
+            return Optional.empty();
+        }
+        String host = address.value("ip6")
+                .map(ip -> "[" + ip + "]")
+                .orElseGet(() -> String.valueOf(address.components().get(0).value()));
+        return Optional.of(Urls.parse((settings.https() ? "https://" : "http://") + host + ":"
+                + address.value("tcp").orElseThrow() + PathPrefix.of(address)));
     }
 
     private static boolean namesTls(Multiaddr address) {

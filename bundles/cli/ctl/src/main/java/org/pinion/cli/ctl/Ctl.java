@@ -15,6 +15,7 @@ package org.pinion.cli.ctl;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.SocketException;
 import java.nio.file.InvalidPathException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -245,7 +246,7 @@ public final class Ctl {
             Output output = new Printer(out, screen, encoding.isJson(), clock);
             CommandRun.Surroundings around =
                     new CommandRun.Surroundings(System.in, true, "", environment, err, screen.errorScreen());
-            command.action().run(new HttpCall(parsed, clock, client, encoding, output, around));
+            command.action().run(new HttpCall(parsed, clock, client, encoding, output, around, settings));
             output.flush();
             return OK;
         } catch (UsageException e) {
@@ -265,12 +266,30 @@ public final class Ctl {
 
     private int failed(ApiException e, @Nullable JsonRenderer json) {
         String message = terminal.safe(String.valueOf(e.getMessage()));
-        String text = json == null ? TextRenderer.error(e.code(), message) : json.error(e.code(), message);
+        if (terminal.errorScreen() && e.code() == 0 && message.startsWith("cannot connect to ")) {
+            // Where a script reads standard output, it still gets the reference's text.
+            out.print(terminal.screen() && json == null ? "" : errorText(e, message, json));
+            out.flush();
+            err.println("error: " + message + "\n" + connectionAdvice(e));
+            return FAILED;
+        }
+        String text = errorText(e, message, json);
         out.print(json == null && terminal.colours() ? TerminalText.error(text) : text);
         if (e.code() == 0) {
             err.println("ERROR cluster-ctl: " + message);
             return FAILED;
         }
         return API_ERROR;
+    }
+
+    private static String errorText(ApiException e, String message, @Nullable JsonRenderer json) {
+        return json == null ? TextRenderer.error(e.code(), message) : json.error(e.code(), message);
+    }
+
+    /** A peer that fails the TLS handshake or does not respond in time may well be running. */
+    private static String connectionAdvice(ApiException e) {
+        return e.getCause() instanceof SocketException
+                ? "Start the peer with \"ipfs-cluster-service daemon\", or name a running one with --host."
+                : "Check --host, --https and the peer's log.";
     }
 }

@@ -13,8 +13,11 @@
  */
 package org.pinion.cli.ctl;
 
+import java.net.URI;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Encoding;
@@ -26,6 +29,7 @@ import org.pinion.ipld.multiformats.PeerId;
 /** One run of a command over HTTP, which fails in the reference's words. For one thread. */
 final class HttpCall extends ClientRun {
     private final Surroundings around;
+    private final ClientSettings settings;
 
     HttpCall(
             Options words,
@@ -33,9 +37,11 @@ final class HttpCall extends ClientRun {
             ClusterClient client,
             Encoding encoding,
             Output output,
-            Surroundings around) {
+            Surroundings around,
+            ClientSettings settings) {
         super(words, clock, client, HttpCall::send, encoding, output);
         this.around = around;
+        this.settings = settings;
     }
 
     private static void send(Runnable sender) {
@@ -47,6 +53,11 @@ final class HttpCall extends ClientRun {
     @Override
     protected Surroundings surroundings() {
         return around;
+    }
+
+    @Override
+    protected Optional<URI> apiUrl() {
+        return Connecting.url(settings);
     }
 
     @Override

@@ -22,7 +22,10 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Turns the forms that Go's flag package takes ({@code -name}, {@code --flag=false}) into the usual ones. */
+/**
+ * Turns the forms that Go's flag package takes ({@code -name}, {@code --flag=false}) into the usual ones, and separates combined
+ * options of one letter.
+ */
 final class Arguments {
     private static final Set<String> TRUE = Set.of("1", "t", "T", "TRUE", "true", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "FALSE", "false", "False");
@@ -59,10 +62,28 @@ final class Arguments {
             if (end || !argument.startsWith("-") || argument.length() < 2) {
                 normal.add(argument);
             } else {
-                normal.addAll(one(argument));
+                separate(argument).forEach(option -> normal.addAll(one(option)));
             }
         }
         return normal.toArray(String[]::new);
+    }
+
+    /** The name of a long option wins over a combination. Only the last of combined options may take a value. */
+    private List<String> separate(String argument) {
+        String name = argument.split("=", 2)[0];
+        if (name.length() < 3 || name.startsWith("--") || options.containsKey("-" + name)) {
+            return List.of(argument);
+        }
+        List<String> separated = new ArrayList<>();
+        for (int i = 1; i < name.length(); i++) {
+            OptionSpec option = options.get("-" + name.charAt(i));
+            boolean last = i == name.length() - 1;
+            if (option == null || (!last && !isFlag(option))) {
+                return List.of(argument);
+            }
+            separated.add("-" + (last ? argument.substring(i) : name.charAt(i)));
+        }
+        return separated;
     }
 
     private List<String> one(String argument) {

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Commands {@code cluster:*} of the Gogo shell. */
+/** The commands {@code cluster:*} of the Gogo shell, and the socket through which it is reached. */
 @NullMarked
 package org.pinion.cli.shell;
 

@@ -91,6 +91,9 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
             dispatch(response, completion, () -> own.handle(request, response, completion, null));
             return true;
         }
+        if (StartPages.isWanted(request, path) && StartPages.redirect(apisAt(request), response, callback)) {
+            return true;
+        }
         String method = request.getMethod().toUpperCase(Locale.ROOT);
         RouteTable.Match ours = own.router().find(method, path);
         ApiHandler api = ours.route() != null || guests.isEmpty() ? own : find(request, path);
@@ -162,7 +165,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
         }
     }
 
-    private ApiHandler find(Request request, String path) {
+    private List<ApiHandler> apisAt(Request request) {
         List<ApiHandler> here = new ArrayList<>(List.of(own));
         Optional<Multiaddr> address = SocketConnector.address(request);
         for (Guest guest : guests) {
@@ -170,12 +173,16 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
                 here.add(guest.api);
             }
         }
+        return here;
+    }
+
+    private ApiHandler find(Request request, String path) {
         String method = request.getMethod();
         String asked = request.getHeaders().get("Access-Control-Request-Method");
         String wanted = method.equals("OPTIONS") && asked != null ? asked : method;
         ApiHandler nearest = own;
         int most = -1;
-        for (ApiHandler one : here) {
+        for (ApiHandler one : apisAt(request)) {
             int near = nearness(one, wanted, path);
             if (near > most) {
                 nearest = one;
