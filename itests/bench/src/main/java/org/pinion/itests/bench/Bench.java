@@ -47,6 +47,7 @@ public final class Bench {
             "join",
             "join-mixed",
             "memory",
+            "search",
             "gc",
             "healing",
             "relay",
@@ -115,6 +116,7 @@ public final class Bench {
             case "join" -> new JoinBench(folder.resolve("join"), table).run();
             case "join-mixed" -> new JoinBench(folder.resolve("join-mixed"), table).runMixed();
             case "memory" -> new MemoryBench(folder.resolve("memory"), table).run();
+            case "search" -> new SearchBench(folder.resolve("search"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();

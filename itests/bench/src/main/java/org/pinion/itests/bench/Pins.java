@@ -20,10 +20,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.HexFormat;
 
 /** Numbered pins: CIDv1, raw, sha2-256 of the eight bytes of the number. */
 final class Pins {
+    private static final Instant CREATED = Instant.parse("2023-11-14T22:13:20Z");
+
     private Pins() {}
 
     /** The CID of a number in base 16. */
@@ -41,14 +44,18 @@ final class Pins {
     static void writeExport(OutputStream target, int count) throws IOException {
         OutputStream out = new BufferedOutputStream(target, 1 << 16);
         for (int i = 0; i < count; i++) {
-            String line = "{\"replication_factor_min\":1,\"replication_factor_max\":1,\"name\":\"pin " + i
-                    + "\",\"mode\":\"recursive\",\"shard_size\":0,\"user_allocations\":null,"
-                    + "\"expire_at\":\"0001-01-01T00:00:00Z\",\"metadata\":null,\"pin_update\":null,\"origins\":[],"
-                    + "\"cid\":\"" + cid(i) + "\",\"type\":\"pin\","
-                    + "\"allocations\":[\"12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5\"],"
-                    + "\"max_depth\":-1,\"reference\":null,\"timestamp\":\"2023-11-14T22:13:20Z\"}\n";
-            out.write(line.getBytes(StandardCharsets.UTF_8));
+            out.write(exportLine(i, "pin " + i, CREATED).getBytes(StandardCharsets.UTF_8));
         }
         out.flush();
+    }
+
+    /** One such line; the name must need no escapes in JSON. */
+    static String exportLine(int number, String name, Instant created) {
+        return "{\"replication_factor_min\":1,\"replication_factor_max\":1,\"name\":\"" + name
+                + "\",\"mode\":\"recursive\",\"shard_size\":0,\"user_allocations\":null,"
+                + "\"expire_at\":\"0001-01-01T00:00:00Z\",\"metadata\":null,\"pin_update\":null,\"origins\":[],"
+                + "\"cid\":\"" + cid(number) + "\",\"type\":\"pin\","
+                + "\"allocations\":[\"12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5\"],"
+                + "\"max_depth\":-1,\"reference\":null,\"timestamp\":\"" + created + "\"}\n";
     }
 }
