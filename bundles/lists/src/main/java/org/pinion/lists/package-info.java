@@ -11,8 +11,15 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Reads lists of CIDs as text, JSON and CSV. */
+/**
+ * Reads lists of CIDs as text, JSON and CSV ({@link org.pinion.lists.PinListReader}), and writes pins as CSV ({@link
+ * org.pinion.lists.PinCsv}). This is a library for Pinion's own bundles, not a contract.
+ */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.pinion.lists;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

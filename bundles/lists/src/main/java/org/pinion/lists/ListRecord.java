@@ -1,0 +1,254 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.lists;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
+import org.pinion.spi.config.GoDuration;
+
+/**
+ * The fields of a JSON object or a CSV row, from which it makes an item. A value is a string, a number, a boolean, a list or a
+ * map. Not thread-safe.
+ */
+final class ListRecord {
+    private static final String GO_ZERO_TIME = "0001-01-01T";
+
+    private record Value(String key, int rank, Object value) {}
+
+    private final Map<ListField, Value> values = new EnumMap<>(ListField.class);
+    private final boolean isJson;
+    private final PinOptions.Builder options = PinOptions.builder();
+    private int replicationMin;
+    private int replicationMax;
+    private String mode = "";
+
+    /** Creates a record. CSV has only strings, so its numbers, lists and objects are read from them. */
+    ListRecord(boolean isJson) {
+        this.isJson = isJson;
+    }
+
+    /** Sets a field, unless the heading is unknown or a preferred heading has set it. */
+    void put(String key, ListField.@Nullable Heading heading, Object value) {
+        if (heading != null) {
+            values.merge(
+                    heading.field(),
+                    new Value(key, heading.rank(), value),
+                    (old, now) -> old.rank < now.rank ? old : now);
+        }
+    }
+
+    boolean hasCid() {
+        return values.containsKey(ListField.CID);
+    }
+
+    /** Whether this is a pin in the JSON of the REST API, whose types are checked strictly. */
+    private boolean isPinJson() {
+        Value cid = values.get(ListField.CID);
+        return isJson && cid != null && cid.rank == 0;
+    }
+
+    /**
+     * Makes the item.
+     *
+     * @param now the start of {@code expire_in}
+     * @param isWholeLine whether the record is all that its line has
+     */
+    ListItem toItem(long line, Instant now, boolean isWholeLine) {
+        Value cid = values.get(ListField.CID);
+        if (cid == null) {
+            return new ListItem.Invalid(line, "field cid is missing");
+        }
+        IpfsPath path;
+        try {
+            path = ContentReferences.parse(link(cid.value));
+        } catch (IllegalArgumentException e) {
+            return new ListItem.Invalid(line, (isJson ? "error decoding Cid: " : "") + e.getMessage());
+        }
+        for (Map.Entry<ListField, Value> field : values.entrySet()) {
+            try {
+                read(field.getKey(), field.getValue(), now);
+            } catch (IllegalArgumentException e) {
+                String prefix = field.getKey() == ListField.PIN_UPDATE
+                        ? "error decoding Cid: "
+                        : (isJson ? "field " : "column ") + field.getValue().key + " invalid: ";
+                return new ListItem.Invalid(line, prefix + e.getMessage());
+            }
+        }
+        if (mode.equals("indirect")) {
+            return new ListItem.Indirect(line);
+        }
+        options.replication(replicationMin, replicationMax).mode(PinMode.ofText(mode));
+        Value type = values.get(ListField.TYPE);
+        boolean isOurs = isPinJson()
+                && path.rootText().equals(link(cid.value))
+                && (type == null || type.value.equals("pin") || type.value.equals(""));
+        return new ListItem.Entry(line, path, options.build(), !mode.isEmpty(), isWholeLine && isOurs);
+    }
+
+    private void read(ListField field, Value given, Instant now) {
+        Object value = given.value;
+        switch (field) {
+            case CID, DERIVED -> {}
+            case NAME -> options.name(isPinJson() && given.rank == 0 ? string(value) : scalar(value));
+            case TYPE -> type(value);
+            case MODE -> mode(string(value));
+            case REPLICATION -> {
+                replicationMin = integer(value);
+                replicationMax = replicationMin;
+            }
+            case REPLICATION_MIN -> replicationMin = integer(value);
+            case REPLICATION_MAX -> replicationMax = integer(value);
+            case SHARD_SIZE -> options.shardSize(unsigned(value));
+            case USER_ALLOCATIONS -> options.userAllocations(list(value, PeerId::parse));
+            case EXPIRE_AT -> options.expireAt(time(string(value)));
+            case EXPIRE_IN -> options.expireAt(now.plus(duration(string(value))));
+            case METADATA -> metadata(given);
+            case PIN_UPDATE -> options.pinUpdate(link(value).isEmpty() ? null : Cid.parse(link(value)));
+            case ORIGINS -> options.origins(list(value, Multiaddr::parse));
+        }
+    }
+
+    /** Kubo gives the mode as the type. Other services give a media type, which means nothing here. */
+    private void type(Object value) {
+        PinType type = value instanceof Number bit ? PinType.ofBit(bit.longValue()) : PinType.ofText(string(value));
+        if (type != PinType.DATA && (type != PinType.BAD || value.equals(type.text()))) {
+            throw new IllegalArgumentException("\"" + type.text() + "\" cannot be pinned, only \"pin\"");
+        }
+        mode(value.toString());
+    }
+
+    private void mode(String text) {
+        String word = text.strip().toLowerCase(Locale.ROOT);
+        if (word.startsWith("indirect")) {
+            mode = "indirect";
+        } else if (word.equals("direct") || word.equals("recursive")) {
+            mode = word;
+        }
+    }
+
+    private void metadata(Value given) {
+        Object value = !isJson && given.value instanceof String cell ? JsonLists.parseOrNull(cell) : given.value;
+        if (!(value instanceof Map<?, ?> object)) {
+            throw new IllegalArgumentException(
+                    isJson ? "must be an object" : "must be a JSON object such as {\"key\":\"value\"}");
+        }
+        Value cid = values.get(ListField.CID);
+        // Pinata nests the name and the metadata in an object of that name.
+        if (cid != null
+                && cid.key.equals("ipfs_pin_hash")
+                && Set.of("name", "keyvalues").containsAll(object.keySet())) {
+            if (object.get("name") instanceof String name) {
+                options.name(name);
+            }
+            object = object.get("keyvalues") instanceof Map<?, ?> pairs ? pairs : Map.of();
+        }
+        boolean isStrict = isPinJson() && given.rank == 0;
+        Map<String, String> metadata = new TreeMap<>();
+        object.forEach((key, item) -> metadata.put(key.toString(), isStrict ? string(item) : scalar(item)));
+        options.metadata(metadata);
+    }
+
+    private static String string(Object value) {
+        if (value instanceof String text) {
+            return text;
+        }
+        throw new IllegalArgumentException("must be a string");
+    }
+
+    private static String scalar(Object value) {
+        return value instanceof Number || value instanceof Boolean ? value.toString() : string(value);
+    }
+
+    /** A CID that is written as a string or as a DAG-JSON link. */
+    private static String link(Object value) {
+        return value instanceof Map<?, ?> link && link.get("/") instanceof String text ? text : string(value);
+    }
+
+    private int integer(Object value) {
+        if (value instanceof Integer number) {
+            return number;
+        }
+        // Spreadsheets format whole numbers with decimals, and word processors use a minus sign.
+        if (!isJson && string(value).strip().matches("[-+\u2212]?[0-9]{1,9}([.,]0{1,2})?")) {
+            return Integer.parseInt(string(value).strip().replace('\u2212', '-').replaceFirst("[.,].*", ""));
+        }
+        throw new IllegalArgumentException(
+                "must be an integer" + (isJson ? "" : ", not " + ContentReferences.quote(string(value))));
+    }
+
+    private static long unsigned(Object value) {
+        try {
+            return Long.parseUnsignedLong(value.toString());
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("must be an integer from 0 to " + Long.toUnsignedString(-1), e);
+        }
+    }
+
+    private <T> List<T> list(Object value, Function<String, T> parse) {
+        Object items = isJson ? value : List.of(string(value).split("[\\s,]+", -1));
+        if (!(items instanceof List<?> all)) {
+            throw new IllegalArgumentException("must be a list");
+        }
+        // Go writes a peer ID that it could not decode as an empty string.
+        return all.stream()
+                .map(ListRecord::string)
+                .filter(text -> !text.isEmpty())
+                .map(parse)
+                .toList();
+    }
+
+    /** An expired pin is removed, so a time without a zone or in a local notation is refused rather than guessed. */
+    private static @Nullable Instant time(String text) {
+        if (text.isEmpty() || text.startsWith(GO_ZERO_TIME) || text.equalsIgnoreCase("never")) {
+            return null;
+        }
+        try {
+            return OffsetDateTime.parse(text.strip().replaceFirst(" ", "T")).toInstant();
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException(
+                    "not an RFC 3339 time: " + ContentReferences.quote(text) + "; write it as 2030-12-31T23:59:00Z", e);
+        }
+    }
+
+    private static Duration duration(String text) {
+        Duration duration;
+        try {
+            duration = GoDuration.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "not a duration with units such as 1h30m or 10s: " + ContentReferences.quote(text), e);
+        }
+        if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw new IllegalArgumentException(text + " is less than a second");
+        }
+        return duration;
+    }
+}
