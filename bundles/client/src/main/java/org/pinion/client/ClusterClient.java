@@ -76,6 +76,11 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         return new SizeCalls(http);
     }
 
+    /** The calls that pin and unpin lists of CIDs. They use this client's connections. */
+    public ListCalls lists() {
+        return new ListCalls(http);
+    }
+
     /** The calls that list and read content. They use this client's connections. */
     public ContentCalls content() {
         return new ContentCalls(http);

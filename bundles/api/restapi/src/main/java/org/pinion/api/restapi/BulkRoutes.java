@@ -14,138 +14,130 @@
 package org.pinion.api.restapi;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
+import org.pinion.lists.PinCsv;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.part.Part;
+import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Parts;
 
-/**
- * Many pins or unpins in one request, a line each, with a line of result for each, in the same order. Results are written
- * while lines are still read; a bounded number is under way.
- */
+/** The routes that pin or unpin a list of CIDs, and the one that exports pins as CSV. */
 final class BulkRoutes {
-    private static final int AT_ONCE = 512;
-    private static final int MAX_LINE_BYTES = 64 << 10;
-    private static final long WAIT_SECONDS = 120;
+    private static final List<Parameter> LIST_PARAMETERS = List.of(
+            Parameter.query("dry-run", ApiSchema.BOOLEAN, "Reports what would change, and changes nothing"),
+            Parameter.query("summary", ApiSchema.BOOLEAN, "Adds a line with the counts every second and at the end"),
+            Parameter.query("quiet", ApiSchema.BOOLEAN, "Omits the results of the items that did not fail"),
+            Parameter.query(
+                    "charset",
+                    ApiSchema.STRING,
+                    "The encoding of the list, such as windows-1251; detected by default"));
 
-    private final Part<Pinset> pinset;
+    private final BulkChanges.Services services;
+    private final PinRoutes pins;
     private final Executors executors;
 
-    BulkRoutes(Parts parts, Executors executors) {
-        pinset = parts.of(Pinset.class);
+    BulkRoutes(Parts parts, PinRoutes pins, Executors executors) {
+        this.services = new BulkChanges.Services(
+                parts.of(Pinset.class), parts.of(PinMerger.class), parts.of(IpfsSwarm.class), executors.clock());
+        this.pins = pins;
         this.executors = executors;
     }
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.post("BulkPin", "/bulk/pin", "Pins many CIDs and returns one result for each line")
+                Endpoint.post("BulkPin", "/bulk/pin", "Pins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
                         .permission(Permission.ADD)
+                        .parameters(LIST_PARAMETERS)
+                        .parameters(Parameter.query(
+                                "merge",
+                                ApiSchema.BOOLEAN,
+                                "Whether an existing pin keeps the options that are not given; by default it does,"
+                                        + " except for JSON lines of pins"))
+                        .parameters(CommonParameters.PIN_OPTIONS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
                         .response(Payload.lines(Schemas.BULK_RESULT))
-                        .raw(exchange -> run(exchange, true)),
-                Endpoint.post("BulkUnpin", "/bulk/unpin", "Unpins many CIDs and returns one result for each line")
+                        .raw(exchange -> change(exchange, true)),
+                Endpoint.post("BulkUnpin", "/bulk/unpin", "Unpins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
                         .permission(Permission.WRITE)
+                        .parameters(LIST_PARAMETERS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
                         .response(Payload.lines(Schemas.BULK_RESULT))
-                        .raw(exchange -> run(exchange, false)));
+                        .raw(exchange -> change(exchange, false)),
+                Endpoint.get("BulkExport", "/bulk/export", "Exports pins as CSV")
+                        .tag(Tags.PINION)
+                        .permission(Permission.READ)
+                        .parameters(CommonParameters.LISTING)
+                        .parameters(SearchParameters.ALL)
+                        .parameters(Parameter.query(
+                                "json",
+                                ApiSchema.BOOLEAN,
+                                "Sends each row as a JSON string, so that the stream can end with an end record"))
+                        .response(new Payload("text/csv", ApiSchema.STRING))
+                        .raw(this::export));
     }
 
-    /** A line under way. */
-    private record Work(int line, @Nullable BulkItem item, CompletableFuture<Pin> pin) {}
-
-    private CompletionStage<Void> run(Exchange exchange, boolean pinning) throws IOException {
-        Function<BulkItem, CompletionStage<Pin>> action = pinning
-                ? item -> pinset.call(pins -> pins.pin(Pin.of(item.cid(), item.options())))
-                : item -> pinset.call(pins -> pins.unpin(item.cid()));
-        LineReader lines = new LineReader(exchange.body(), MAX_LINE_BYTES);
-        exchange.header("Content-Type", "application/json").announceTrailer(Replies.STREAM_ERROR);
-        LineWriter out = new LineWriter(exchange, executors);
-        Deque<Work> underWay = new ArrayDeque<>();
-        int number = 0;
-        boolean any = false;
-        for (LineReader.Line line = lines.next(); line != null; line = lines.next()) {
-            number++;
-            if (!line.isBlank()) {
-                any = true;
-                underWay.add(start(number, line, action));
-            }
-            boolean idle = lines.mayWait();
-            while (underWay.size() >= AT_ONCE || (idle && !underWay.isEmpty())) {
-                write(out, underWay.remove(), pinning);
-            }
-            if (idle) {
-                // whoever waits for results before sending more gets them
-                out.finish();
-            }
-        }
-        while (!underWay.isEmpty()) {
-            write(out, underWay.remove(), pinning);
-        }
-        out.finish();
-        if (!any) {
-            exchange.status(204);
-        } else {
-            exchange.trailer(Replies.STREAM_ERROR, "");
-        }
+    private CompletionStage<Void> change(Exchange exchange, boolean pinning) throws IOException {
+        BulkChanges changes = new BulkChanges(services, exchange.request(), pinning);
+        new BulkPipeline(changes, new BulkResponse(exchange, executors, pinning), executors)
+                .run(exchange.body(), charset(exchange.request().parameter("charset")));
         return CompletableFuture.completedFuture(null);
     }
 
-    private Work start(int number, LineReader.Line line, Function<BulkItem, CompletionStage<Pin>> action) {
-        BulkItem item = null;
+    private static @Nullable Charset charset(String name) {
         try {
-            if (line.tooLong()) {
-                throw PinParameters.bad("line is longer than " + MAX_LINE_BYTES + " bytes");
+            return name.isEmpty() ? null : Charset.forName(name);
+        } catch (IllegalArgumentException e) {
+            throw PinParameters.bad(
+                    "parameter charset invalid: \"" + name + "\" is not an encoding such as windows-1251");
+        }
+    }
+
+    private CompletionStage<Void> export(Exchange exchange) {
+        boolean asJson = PinParameters.bool(exchange.request(), "json", false);
+        Listing listing = Listing.of(exchange.request());
+        // The parts of a sharded pin are internal, and cannot be pinned again.
+        try (Cursor<Pin> selected = listing.limited(
+                pins.select(listing).filter(pin -> pin.type() == PinType.DATA || pin.type() == PinType.META))) {
+            Pin pin = selected.next();
+            exchange.announceTrailer(Replies.STREAM_ERROR);
+            exchange.header("Content-Type", asJson ? "application/json" : "text/csv; charset=utf-8");
+            exchange.header("Content-Disposition", "attachment; filename=\"pins.csv\"");
+            PinCsv csv = new PinCsv();
+            LineWriter out = new LineWriter(exchange, executors);
+            write(out, csv.headings(), asJson);
+            for (; pin != null; pin = selected.next()) {
+                write(out, csv.row(pin), asJson);
             }
-            item = BulkItem.parse(line.bytes(), executors.clock().instant());
-            return new Work(number, item, action.apply(item).toCompletableFuture());
-        } catch (RuntimeException e) {
-            return new Work(number, item, CompletableFuture.failedFuture(e));
+            out.finish();
+            exchange.trailer(Replies.STREAM_ERROR, "");
+            return CompletableFuture.completedFuture(null);
         }
     }
 
-    private static void write(LineWriter out, Work work, boolean submitted) {
-        JsonBuffer line = out.buffer();
-        BulkItem item = work.item;
-        line.raw("{\"line\":").number(work.line);
-        if (item != null) {
-            JsonRecords.cid(line.raw(",\"cid\":"), item.cid());
+    private static void write(LineWriter out, String row, boolean asJson) {
+        if (asJson) {
+            out.buffer().string(row);
+        } else {
+            // The line writer adds the row's line feed.
+            out.buffer().utf8(row.substring(0, row.length() - 1));
         }
-        try {
-            Pin pin = work.pin.get(WAIT_SECONDS, TimeUnit.SECONDS);
-            JsonRecords.pin(line.raw(",\"pin\":"), pin, submitted);
-        } catch (ExecutionException e) {
-            error(line, ClusterException.of(e));
-        } catch (TimeoutException e) {
-            error(line, new ClusterException(ErrorCode.TIMEOUT, "no result within " + WAIT_SECONDS + " s", e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted while waiting for results", e);
-        }
-        line.raw('}');
         out.endLine();
-    }
-
-    private static void error(JsonBuffer line, ClusterException failure) {
-        JsonRecords.error(line.raw(",\"error\":"), failure.code().httpStatus(), String.valueOf(failure.getMessage()));
     }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Arrays;
@@ -118,6 +119,15 @@ final class JsonBuffer {
     JsonBuffer raw(char ascii) {
         reserve(1);
         bytes[size++] = (byte) ascii;
+        return this;
+    }
+
+    /** Any text, without escapes, for a response that is not JSON. */
+    JsonBuffer utf8(String text) {
+        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+        reserve(encoded.length);
+        System.arraycopy(encoded, 0, bytes, size, encoded.length);
+        size += encoded.length;
         return this;
     }
 

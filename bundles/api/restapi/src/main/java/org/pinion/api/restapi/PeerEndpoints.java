@@ -82,7 +82,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         StatusRoutes statuses = new StatusRoutes(parts, pins, executors);
         // Pinion's own endpoints come first, because the end of the list decides between IPFS Cluster's 404 and 405.
         List<Endpoint> all = new ArrayList<>(statuses.syncs());
-        all.addAll(new BulkRoutes(parts, executors).endpoints());
+        all.addAll(new BulkRoutes(parts, pins, executors).endpoints());
         all.addAll(new StateRoutes(parts, executors).endpoints());
         all.add(new FollowerTemplateRoute(parts).endpoint());
         all.add(events.endpoint());

@@ -248,11 +248,25 @@ final class Schemas {
                             .optionalField("pin_update", CID.orNull())
                             .optionalField("origins", ADDRESSES)
                             .named("BulkPinOptions"))
-            .describedAs("A CID as a JSON string, or an object with a CID and pin options")
+            .describedAs(
+                    "A CID as a JSON string, or an object with a CID and pin options. The body can also be plain text, CSV or a JSON document")
             .named("BulkItem");
-    static final ApiSchema BULK_RESULT = OBJECT.field("line", INTEGER.with("minimum", 1))
+    static final ApiSchema BULK_SUMMARY = OBJECT.field("done", BOOLEAN)
+            .field("added", INTEGER)
+            .field("changed", INTEGER)
+            .field("unchanged", INTEGER)
+            .field("removed", INTEGER)
+            .field("skipped", INTEGER)
+            .field("failed", INTEGER)
+            .field("notes", ApiSchema.arrayOf(STRING))
+            .named("BulkSummary");
+    static final ApiSchema BULK_RESULT = OBJECT.optionalField(
+                    "line", INTEGER.with("minimum", 1).describedAs("Absent only in a summary"))
             .optionalField("cid", CID)
             .optionalField("pin", PIN)
+            .optionalField("change", STRING.describedAs("added, changed, unchanged or removed"))
+            .optionalField("skipped", STRING)
+            .optionalField("summary", BULK_SUMMARY)
             .optionalField("error", ERROR)
             .named("BulkResult");
     static final ApiSchema REMOVAL_PROGRESS = OBJECT.field("moved", INTEGER)

@@ -130,7 +130,7 @@ class BulkTest {
     }
 
     @Test
-    void linesEndAsOnAnySystemAndOtherEncodingsAreNamed() throws IOException {
+    void linesEndAsOnAnySystemAndCanBeUtf16() throws IOException {
         for (String end : List.of("\n", "\r\n", "\r")) {
             assertThat(post(
                             "/bulk/pin",
@@ -143,9 +143,8 @@ class BulkTest {
         api.cluster.pins.clear();
         String wide = ("\"" + CID + "\"").replaceAll("(.)", "$1\0");
         assertThat(api.raw("POST /bulk/pin HTTP/1.0\r\nContent-Length: " + wide.length() + "\r\n\r\n" + wide))
-                .startsWith("HTTP/1.1 400")
-                .contains("UTF-16");
-        assertThat(api.cluster.pins).isEmpty();
+                .startsWith("HTTP/1.1 200");
+        assertThat(api.cluster.pins).containsOnlyKeys(Cid.parse(CID));
     }
 
     @Test

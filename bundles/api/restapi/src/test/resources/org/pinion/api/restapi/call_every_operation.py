@@ -64,6 +64,7 @@ assert call("state_compact", dry_run=True).changes == 7
 for operation in ("bulk_unpin", "bulk_pin"):
     results = lines(models.BulkResult, call(operation, body=upload(f'"{one}"\n{{"cid":"{two}"}}\n')))
     assert [result.pin.cid for result in results] == [one, two]
+assert one in call("bulk_export")
 assert call("unpin", one).cid == one
 for space in ("ipfs", "ipns", "ipld"):
     assert call(f"pin_path_{space}", f"{one}/a/b").cid == call(f"unpin_path_{space}", f"{one}/a/b").cid

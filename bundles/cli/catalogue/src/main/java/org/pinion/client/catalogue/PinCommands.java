@@ -13,6 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -56,9 +57,10 @@ final class PinCommands {
         options.add(Option.text("recursive", "pin mode: recursive or direct", "mode")
                 .such(List.of("direct", "recursive")));
         options.addAll(AwaitedStatus.options());
+        options.addAll(PinListFile.options());
         return new Command<>(
                 "pin add",
-                List.of(Argument.some("CID|Path", Source.CID)),
+                List.of(Argument.any("CID|Path", Source.CID)),
                 "Pin content on the cluster",
                 """
                 Adds items to the shared pin set. Peers are allocated, and their IPFS nodes fetch and pin the content. \
@@ -66,18 +68,24 @@ final class PinCommands {
                 nothing is pinned. The status is printed one second later.
                 A replication factor of -1 means every peer, and 0 means the cluster's default. Peers in --allocations \
                 are allocated first, within the replication factors.
+
+                --file pins a list: CIDs, paths or URLs, the output of ipfs pin ls, CSV or JSON. The other options \
+                are defaults for its lines, and an existing pin keeps what neither gives. Bad lines are reported by \
+                number, the others are pinned, and the command then fails. Pinion peers only.
                 """,
                 List.of(
                         Example.of("{} --wait --wait-timeout 5m bafy…", "pins a CID and waits until it is pinned"),
                         Example.of(
                                 "{} --mode direct --metadata kind=index /ipfs/bafy…/index.html",
-                                "pins only the block at a path, with metadata")),
+                                "pins only the block at a path, with metadata"),
+                        Example.of("{} --dry-run --file /tmp/pins.csv", "shows what a list would pin")),
                 options,
                 PinCommands::add);
     }
 
-    private static void add(CommandRun call) {
-        List<String> paths = paths(call);
+    private static void add(CommandRun call) throws IOException {
+        boolean hasList = PinListFile.isGiven(call);
+        List<String> paths = hasList ? List.of() : paths(call);
         PinOptions.Builder options = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
                 .mode(PinMode.ofText(call.option("mode")));
         int both = call.number("replication");
@@ -85,7 +93,11 @@ final class PinCommands {
             options.replication(both, both);
         }
         PinOptions wishes = options.build();
-        each(call, paths, path -> call.pins().pin(path, wishes), TrackerStatus.PINNED);
+        if (hasList) {
+            PinListFile.pin(call, wishes);
+        } else {
+            each(call, paths, path -> call.pins().pin(path, wishes), TrackerStatus.PINNED);
+        }
     }
 
     /** All of them are looked at before the first is changed. */
@@ -106,17 +118,29 @@ final class PinCommands {
     }
 
     private static Command<CommandRun> remove() {
+        List<Option> options = new ArrayList<>(AwaitedStatus.options());
+        options.addAll(PinListFile.options());
         return new Command<>(
                 "pin rm",
-                List.of(Argument.some("CID|Path", Source.CID)),
+                List.of(Argument.any("CID|Path", Source.CID)),
                 "Unpin content",
                 """
                 Removes items from the shared pin set immediately; the IPFS nodes unpin them afterwards. The status is \
-                printed one second later.
+                printed one second later. --file unpins a list in any format that pin add --file takes.
                 """,
-                List.of(Example.of("{} bafy…", "unpins a CID")),
-                AwaitedStatus.options(),
-                call -> each(call, paths(call), path -> call.pins().unpin(path), TrackerStatus.UNPINNED));
+                List.of(
+                        Example.of("{} bafy…", "unpins a CID"),
+                        Example.of("{} --dry-run --file /tmp/old.txt", "shows what a list would unpin")),
+                options,
+                PinCommands::remove);
+    }
+
+    private static void remove(CommandRun call) throws IOException {
+        if (PinListFile.isGiven(call)) {
+            PinListFile.unpin(call);
+        } else {
+            each(call, paths(call), path -> call.pins().unpin(path), TrackerStatus.UNPINNED);
+        }
     }
 
     private static Command<CommandRun> update() {

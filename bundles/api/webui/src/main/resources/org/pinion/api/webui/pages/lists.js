@@ -12,16 +12,25 @@
  * limitations under the License.
  */
 
-/* Lists of the API. A browser cannot read trailers, so each list must end with the record that says whether it is complete. */
+/*
+ * Lists of the API, and the import and export of lists of pins as files, which the peer reads and writes. A browser cannot read
+ * trailers, so each list must end with the record that says whether it is complete.
+ */
 
 import {ApiError, eachLine, send} from './api.js';
+import {button, confirm, dialog, h, icon, say, show} from './dom.js';
+import {count, plural, short} from './text.js';
 
 const SEPARATOR = '\x1e';
 const INCOMPLETE = 'The list is incomplete: the connection to the peer broke.';
+const MAX_PREVIEW_BYTES = 1 << 20;
+const SHOWN_PINS = 5;
+const SHOWN_FAILURES = 100;
+const ROWS_PER_BLOB = 20_000;
 
 /** Calls back with each item as it comes, and rejects unless the list is complete. */
-export async function eachItem(path, query, signal, call, method = 'GET') {
-  const response = await send(path, {method, query, signal, headers: {'X-Stream-End': 'record'}});
+export async function eachItem(path, query, signal, call, method = 'GET', body = undefined) {
+  const response = await send(path, {method, query, signal, body, headers: {'X-Stream-End': 'record'}});
   let end = response.headers.has('X-Stream-End') ? null : {error: ''};
   try {
     await eachLine(response, (line) => {
@@ -46,4 +55,175 @@ export async function list(path, query, signal) {
   const items = [];
   await eachItem(path, query, signal, (item) => items.push(item));
   return items;
+}
+
+/**
+ * The button that saves pins as a CSV file.
+ *
+ * @param {Object<string, string>} query the conditions, as for the list of pins
+ * @return {HTMLButtonElement}
+ */
+export function exportButton(query) {
+  const control = button('Export CSV', {icon: 'download', onclick: async () => {
+    const label = control.querySelector('span');
+    control.disabled = true;
+    // Blobs can live on disk, so a long list is not held as text.
+    const blobs = [];
+    const rows = [];
+    let pins = -1;
+    try {
+      await eachItem('bulk/export', {...query, json: true}, undefined, (row) => {
+        pins++;
+        if (rows.push(row) === ROWS_PER_BLOB) {
+          blobs.push(new Blob(rows.splice(0)));
+          label.textContent = count(pins);
+        }
+      });
+      const link = h('a', {href: URL.createObjectURL(new Blob([...blobs, ...rows], {type: 'text/csv'})), download: 'pins.csv'});
+      link.click();
+      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+      say(`${plural(pins, 'pin')} exported`);
+    } catch (error) {
+      say(error.message, 'bad');
+    }
+    label.textContent = 'Export CSV';
+    control.disabled = false;
+  }});
+  return control;
+}
+
+/**
+ * The button that pins or unpins a list from a file or from pasted text.
+ *
+ * @param {function(): void} [onChange] called after the pin set was changed
+ * @return {HTMLButtonElement}
+ */
+export function importButton(onChange) {
+  return button('Import list', {icon: 'upload', onclick: () => openImport(onChange)});
+}
+
+/**
+ * @typedef {{summary: ?Object, pins: Object[], failures: Object[]}} Report the counts, and the first results of each kind
+ */
+
+/**
+ * Sends a list to the peer.
+ *
+ * @param {{action: string, body: Blob, dryRun: boolean, signal: AbortSignal}} request
+ * @param {function(Object): void} onProgress gets the counts so far
+ * @return {Promise<Report>}
+ */
+async function sendList({action, body, dryRun, signal}, onProgress) {
+  const report = {summary: null, pins: [], failures: []};
+  const query = {'dry-run': dryRun, merge: action === 'pin' ? true : null, summary: true, quiet: !dryRun || body.size > MAX_PREVIEW_BYTES};
+  await eachItem(`bulk/${action}`, query, signal, (result) => {
+    if (result.summary) {
+      report.summary = result.summary;
+      onProgress(result.summary);
+    } else if (result.error && report.failures.length < SHOWN_FAILURES) {
+      report.failures.push(result);
+    } else if (result.pin && report.pins.length < SHOWN_PINS) {
+      report.pins.push(result.pin);
+    }
+  }, 'POST', body);
+  if (!report.summary?.done) {
+    throw new ApiError(0, INCOMPLETE);
+  }
+  return report;
+}
+
+function describeCounts(summary, dryRun) {
+  const labels = {
+    added: dryRun ? 'to pin' : 'pinned', changed: dryRun ? 'to change' : 'changed', removed: dryRun ? 'to unpin' : 'unpinned',
+    unchanged: 'already pinned', skipped: 'indirect and skipped', failed: dryRun ? 'with errors' : 'failed',
+  };
+  return Object.entries(labels).filter(([key]) => summary[key] > 0).map(([key, label]) => `${count(summary[key])} ${label}`).join(', ') || 'The list has no CIDs';
+}
+
+function describeReport({summary, pins, failures}, dryRun) {
+  const more = summary.failed - failures.length;
+  return [
+    h('p', null, h('b', null, describeCounts(summary, dryRun))),
+    h('ul', {class: 'chosen'}, pins.map((pin) => h('li', null, icon('pins'), h('span', null, pin.name || 'without a name'), h('small', null, short(pin.cid))))),
+    summary.notes.map((note) => h('p', {class: 'note'}, `Note: ${note}`)),
+    h('ul', {class: 'problems', 'aria-label': 'Lines with errors'}, failures.map((failure) =>
+      h('li', {class: 'problem'}, icon('warning'), h('p', null, `Line ${failure.line}: ${failure.error.message}`)))),
+    more > 0 && h('p', null, `${plural(more, 'more line has', 'more lines have')} errors.`),
+  ];
+}
+
+/** Each change of the input is checked with a dry run, and only a checked list can be applied. */
+function openImport(onChange) {
+  let file = null;
+  let running = new AbortController();
+  let changes = 0;
+  let typing;
+  const chooser = h('input', {type: 'file', class: 'unseen', tabindex: '-1', 'aria-label': 'List file', onchange: () => take(chooser.files[0])});
+  const fileName = h('b', null, 'Drop a list here');
+  const pasted = h('textarea', {rows: 3, class: 'mono', spellcheck: 'false', placeholder: 'bafy…, one on each line', oninput: () => take(null)});
+  const action = h('select', {onchange: () => take(file)}, h('option', {value: 'pin'}, 'Pin the CIDs'), h('option', {value: 'unpin'}, 'Unpin the CIDs'));
+  const inputs = h('div', {class: 'options'},
+      h('div', {class: 'zone'}, icon('upload'), h('p', null, fileName), h('p', null, 'CIDs or URLs, the output of ipfs pin ls, CSV or JSON'),
+          button('Choose a list', {onclick: () => chooser.click()}), chooser),
+      h('label', null, 'or paste it', pasted), h('label', null, 'Action', action));
+  const results = h('div', {class: 'options list-results', 'aria-live': 'polite'});
+  const submit = button('Pin', {kind: 'primary', disabled: true, onclick: () => apply()});
+  const box = dialog('Import a list', h('div', {class: 'options'}, inputs, results), [button('Close', {onclick: () => box.close()}), submit]);
+
+  const run = async (dryRun) => {
+    const {signal} = running;
+    const progress = h('p', null, dryRun ? 'Checking the list…' : 'Working… Closing this dialog stops it.');
+    show(results, progress);
+    try {
+      const report = await sendList({action: action.value, body: file ?? new Blob([pasted.value]), dryRun, signal}, (summary) => {
+        progress.textContent = `${describeCounts(summary, dryRun)}…`;
+      });
+      signal.throwIfAborted();
+      show(results, describeReport(report, dryRun));
+      changes = report.summary.added + report.summary.changed + report.summary.removed;
+      submit.disabled = !dryRun || changes === 0;
+    } catch (error) {
+      if (!signal.aborted) {
+        show(results, h('p', {class: 'note', role: 'alert'}, error.message, dryRun ? '' : ' A part of the list may be done; it is safe to import it again.'));
+        submit.disabled = dryRun;
+      }
+    }
+  };
+  const take = (chosen) => {
+    running.abort();
+    running = new AbortController();
+    clearTimeout(typing);
+    file = chosen ?? null;
+    chooser.value = '';
+    fileName.textContent = file?.name ?? 'Drop a list here';
+    submit.disabled = true;
+    submit.querySelector('span').textContent = action.value === 'pin' ? 'Pin' : 'Unpin';
+    show(results);
+    if (file) {
+      pasted.value = '';
+      run(true);
+    } else if (pasted.value.trim()) {
+      typing = setTimeout(() => run(true), 300);
+    }
+  };
+  const apply = async () => {
+    if (action.value === 'unpin' && !await confirm('Unpin the list', `This removes ${plural(changes, 'pin')} from the cluster.`, 'Unpin')) {
+      return;
+    }
+    submit.disabled = true;
+    inputs.inert = true;
+    await run(false);
+    inputs.inert = false;
+    onChange?.();
+  };
+  box.addEventListener('drop', (event) => {
+    if (event.dataTransfer.files.length > 0) {
+      event.preventDefault();
+      inputs.inert || take(event.dataTransfer.files[0]);
+    }
+  });
+  box.addEventListener('close', () => {
+    clearTimeout(typing);
+    running.abort();
+  });
 }

@@ -1,0 +1,267 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.pinion.client.ApiException;
+import org.pinion.client.ListCalls;
+import org.pinion.client.ListResult;
+import org.pinion.client.TerminalText;
+import org.pinion.client.command.Option;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.flow.Cursor;
+
+/** Runs {@code pin add --file} and {@code pin rm --file}: the peer reads the list, and this class reports the results. */
+final class PinListFile {
+    private static final String READING = "reading the list";
+    /** Beyond these, bad lines are only counted on a terminal. */
+    private static final int MAX_SHOWN_FAILURES = 100;
+
+    private final ClientRun call;
+    private final boolean pinning;
+    private final boolean dryRun;
+    private final PrintStream messages;
+    private final JsonFactory json = new JsonFactory();
+    private long failures;
+    private int progressWidth;
+
+    private PinListFile(ClientRun call, boolean pinning) {
+        this.call = call;
+        this.pinning = pinning;
+        this.dryRun = call.flag("dry-run");
+        this.messages = call.surroundings().progress();
+    }
+
+    static List<Option> options() {
+        return List.of(
+                Option.text("", "read the CIDs from this list (text, CSV or JSON); - is standard input", "file"),
+                Option.flag("with --file, show what would change, and change nothing", "dry-run"),
+                Option.text("", "with --file, the encoding of the list; detected by default", "charset"));
+    }
+
+    /** Whether the command has a list. Fails if its words contradict each other. */
+    static boolean isGiven(CommandRun call) {
+        if (!call.given("file")) {
+            for (String option : List.of("dry-run", "charset")) {
+                if (call.given(option)) {
+                    throw call.unusable(option, "it needs --file");
+                }
+            }
+            if (call.arguments().isEmpty() && !call.isLenient()) {
+                throw call.wrong("parsing arguments", "the command needs a CID|Path, or a list with --file");
+            }
+            return false;
+        }
+        if (!call.arguments().isEmpty()) {
+            throw call.unusable("file", "give either a list or CIDs as arguments, not both");
+        }
+        if (call.flag("wait")) {
+            throw call.unusable(
+                    "wait",
+                    "it cannot be combined with --file; status --filter pinning,queued,error shows what is left");
+        }
+        return true;
+    }
+
+    static void pin(CommandRun call, PinOptions defaults) throws IOException {
+        PinMode mode = call.given("mode") ? defaults.mode() : null;
+        of(call, true).run((lists, request) -> lists.pin(request, defaults, mode));
+    }
+
+    static void unpin(CommandRun call) throws IOException {
+        of(call, false).run(ListCalls::unpin);
+    }
+
+    private static PinListFile of(CommandRun call, boolean pinning) {
+        if (call instanceof ClientRun run) {
+            return new PinListFile(run, pinning);
+        }
+        throw call.unusable("file", "this program cannot send lists");
+    }
+
+    private void run(BiFunction<ListCalls, ListCalls.Request, Cursor<ListResult>> send) throws IOException {
+        ListResult.Summary summary = null;
+        try (InputStream list = open();
+                Cursor<ListResult> results = send.apply(
+                        call.client().lists(),
+                        new ListCalls.Request(list, call.option("charset"), dryRun, call.sender()))) {
+            for (ListResult result = results.next(); result != null; result = results.next()) {
+                clearProgress();
+                summary = call.unlessInterrupted(result) instanceof ListResult.Summary counts ? counts : summary;
+                show(result);
+            }
+        } catch (UncheckedIOException e) {
+            throw call.failed(
+                    READING, Objects.requireNonNullElse(e.getCause(), e).getMessage());
+        } catch (ApiException e) {
+            clearProgress();
+            if (summary != null) {
+                messages.println(stopped(summary));
+            }
+            throw e;
+        }
+        clearProgress();
+        if (summary == null || !summary.done()) {
+            throw call.failed(READING, summary == null ? "the response ended early" : stopped(summary));
+        }
+        finish(summary);
+    }
+
+    private String stopped(ListResult.Summary summary) {
+        return "the list was not finished (so far " + counts(summary) + "); it is safe to run the same command again";
+    }
+
+    private InputStream open() throws IOException {
+        String name = call.option("file");
+        CommandRun.Surroundings around = call.surroundings();
+        if (name.equals("-") || name.isEmpty()) {
+            InputStream input = around.input();
+            if (input == null || name.isEmpty()) {
+                throw call.unusable("file", "it needs the name of a file");
+            }
+            return input;
+        }
+        Path file = Path.of(name);
+        if (Files.isDirectory(file) || (!around.pipes() && Files.exists(file) && !Files.isRegularFile(file))) {
+            throw call.failed(READING, name + " is not a file");
+        }
+        try {
+            return Files.newInputStream(file);
+        } catch (NoSuchFileException e) {
+            throw call.failed(READING, "open " + name + ": no such file or directory" + around.where());
+        } catch (AccessDeniedException e) {
+            throw call.failed(READING, "open " + name + ": permission denied");
+        }
+    }
+
+    private void show(ListResult result) throws IOException {
+        if (call.encoding().isJson() && !(result instanceof ListResult.Summary summary && !summary.done())) {
+            call.print(json(result));
+        } else if (result instanceof ListResult.Success success) {
+            PinOptions options = success.pin().options();
+            String line = success.change() + " " + success.pin().cid() + " "
+                    + options.mode().text() + " " + options.name();
+            call.print(oneLine(line.stripTrailing()) + "\n");
+        } else if (result instanceof ListResult.Failure failure) {
+            if (++failures <= MAX_SHOWN_FAILURES || !call.surroundings().shown()) {
+                messages.println(
+                        oneLine("line " + failure.line() + ": " + (failure.cid() == null ? "" : failure.cid() + ": ")
+                                + failure.error().getMessage()));
+            }
+        } else if (result instanceof ListResult.Summary summary
+                && !summary.done()
+                && call.surroundings().shown()) {
+            call.output().flush();
+            String line = counts(summary);
+            messages.print(line);
+            messages.flush();
+            progressWidth = line.length();
+        }
+    }
+
+    private void clearProgress() {
+        if (progressWidth > 0) {
+            messages.print("\r" + " ".repeat(progressWidth) + "\r");
+            messages.flush();
+            progressWidth = 0;
+        }
+    }
+
+    private void finish(ListResult.Summary summary) {
+        if (failures > MAX_SHOWN_FAILURES && call.surroundings().shown()) {
+            messages.println((failures - MAX_SHOWN_FAILURES)
+                    + " more lines failed; redirect standard error to a file to see all");
+        }
+        if (!call.encoding().isJson()) {
+            call.output().flush();
+            summary.notes().forEach(note -> messages.println(oneLine("note: " + note)));
+            call.print((dryRun ? "would be " : "") + counts(summary) + "\n");
+        }
+        long used = summary.added() + summary.changed() + summary.unchanged() + summary.removed();
+        if (summary.failed() > 0) {
+            throw call.failed(
+                    pinning ? "pinning the list" : "unpinning the list",
+                    summary.failed() + " of " + (summary.failed() + used) + " items failed");
+        }
+        if (used == 0) {
+            throw call.failed(READING, summary.skipped() == 0 ? "it has no CIDs" : "it has only indirect pins");
+        }
+    }
+
+    private String counts(ListResult.Summary summary) {
+        return (pinning
+                        ? "added: " + summary.added() + ", changed: " + summary.changed() + ", unchanged: "
+                                + summary.unchanged()
+                        : "removed: " + summary.removed())
+                + (summary.skipped() == 0 ? "" : ", skipped (indirect): " + summary.skipped())
+                + ", failed: " + summary.failed();
+    }
+
+    private static String oneLine(String text) {
+        return TerminalText.safe(text.replace('\n', ' '));
+    }
+
+    /** One line for each result, with the keys of the REST API. */
+    private String json(ListResult result) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = json.createGenerator(text)) {
+            out.writeStartObject();
+            if (result instanceof ListResult.Success success) {
+                out.writeNumberField("line", success.line());
+                out.writeStringField("cid", success.pin().cid().toString());
+                out.writeStringField("change", success.change());
+                out.writeStringField("name", success.pin().options().name());
+            } else if (result instanceof ListResult.Failure failure) {
+                out.writeNumberField("line", failure.line());
+                if (failure.cid() != null) {
+                    out.writeStringField("cid", failure.cid().toString());
+                }
+                out.writeObjectFieldStart("error");
+                out.writeNumberField("code", failure.error().code());
+                out.writeStringField("message", failure.error().getMessage());
+                out.writeEndObject();
+            } else if (result instanceof ListResult.Summary summary) {
+                out.writeObjectFieldStart("summary");
+                out.writeNumberField("added", summary.added());
+                out.writeNumberField("changed", summary.changed());
+                out.writeNumberField("unchanged", summary.unchanged());
+                out.writeNumberField("removed", summary.removed());
+                out.writeNumberField("skipped", summary.skipped());
+                out.writeNumberField("failed", summary.failed());
+                out.writeFieldName("notes");
+                out.writeArray(
+                        summary.notes().toArray(String[]::new),
+                        0,
+                        summary.notes().size());
+                out.writeEndObject();
+            }
+            out.writeEndObject();
+        }
+        return text + "\n";
+    }
+}

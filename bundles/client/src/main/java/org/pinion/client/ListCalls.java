@@ -1,0 +1,159 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.http.TextUpload;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * Pins or unpins a list of CIDs in any format that the peer reads: text, CSV or JSON. The list is sent as it is, while the
+ * results are read. A peer of IPFS Cluster or an older Pinion gets nothing of it, and the call throws {@link ApiException} with
+ * code 501.
+ *
+ * <p>The caller reads the cursor to its end and closes it. It has the failures, a summary every second and at the end, and in
+ * a dry run also the successes. If the list cannot be read, it throws {@link java.io.UncheckedIOException}.
+ */
+public final class ListCalls {
+    private static final int NOT_IMPLEMENTED = 501;
+
+    /**
+     * A list and how to send it.
+     *
+     * @param list its bytes; stays the caller's to close
+     * @param charset its encoding; empty to let the peer detect it
+     * @param dryRun whether nothing is to change
+     * @param sender reads and sends the list on another thread than the caller's
+     */
+    public record Request(InputStream list, String charset, boolean dryRun, Executor sender) {}
+
+    private final HttpTransport http;
+
+    ListCalls(HttpTransport http) {
+        this.http = http;
+    }
+
+    /**
+     * Pins the list. An existing pin keeps the options that neither its line nor the defaults give.
+     *
+     * @param defaults the options of lines that give none; their mode is not used
+     * @param mode the mode of lines that give none; null to leave existing pins in theirs
+     */
+    public Cursor<ListResult> pin(Request request, PinOptions defaults, @Nullable PinMode mode) {
+        String options =
+                Queries.of(defaults).replaceFirst("(^|&)mode=\\w+", mode == null ? "" : "$1mode=" + mode.text());
+        return send("/bulk/pin?merge=true&" + options + "&", request);
+    }
+
+    /** Unpins the list. A CID that is not pinned is a failure. */
+    public Cursor<ListResult> unpin(Request request) {
+        return send("/bulk/unpin?", request);
+    }
+
+    private Cursor<ListResult> send(String prefix, Request request) {
+        String target = prefix + "summary=true&quiet=" + !request.dryRun + "&dry-run=" + request.dryRun + "&charset="
+                + ClusterClient.encode(request.charset);
+        requireSupport(target);
+        return http.upload(target, new TextUpload(request.list), request.sender, ListCalls::read)
+                .filter(Optional::isPresent)
+                .map(Optional::orElseThrow);
+    }
+
+    /** An older peer would ignore {@code dry-run} and {@code merge}. It returns no summary for an empty list. */
+    private void requireSupport(String target) {
+        try (Cursor<Optional<ListResult>> results = http.stream("POST", target, ListCalls::read)) {
+            if (results.next() == null) {
+                throw new ApiException(
+                        NOT_IMPLEMENTED,
+                        "this peer's release of Pinion does not read lists; upgrade it, or pass the CIDs as arguments");
+            }
+        } catch (ApiException e) {
+            if (e.code() == 404 || e.code() == 405) {
+                throw new ApiException(
+                        NOT_IMPLEMENTED, "only Pinion peers read lists; with IPFS Cluster, pass the CIDs as arguments");
+            }
+            throw e;
+        }
+    }
+
+    /** Empty for an item that was skipped. */
+    private static Optional<ListResult> read(JsonIn in) throws IOException {
+        var it = new Object() {
+            long line;
+            String change = "";
+
+            @Nullable
+            Cid cid;
+
+            @Nullable
+            Pin pin;
+
+            @Nullable
+            ApiException error;
+
+            @Nullable
+            ListResult summary;
+        };
+        in.object(field -> {
+            switch (field) {
+                case "line" -> it.line = in.number();
+                case "change" -> it.change = in.text();
+                case "cid" -> it.cid = in.cid();
+                case "pin" -> it.pin = PinRecords.pin(in);
+                case "error" -> it.error = ApiRecords.error(in);
+                case "summary" -> it.summary = summary(in);
+                default -> {}
+            }
+        });
+        if (it.error != null) {
+            return Optional.of(new ListResult.Failure(it.line, it.cid, it.error));
+        }
+        return Optional.ofNullable(it.pin == null ? it.summary : new ListResult.Success(it.line, it.change, it.pin));
+    }
+
+    private static ListResult summary(JsonIn in) throws IOException {
+        Map<String, Long> counts = new HashMap<>();
+        List<String> notes = new ArrayList<>();
+        boolean[] done = {false};
+        in.object(field -> {
+            switch (field) {
+                case "done" -> done[0] = in.bool();
+                case "notes" -> notes.addAll(ApiRecords.strings(in));
+                case "added", "changed", "unchanged", "removed", "skipped", "failed" -> counts.put(field, in.number());
+                default -> {}
+            }
+        });
+        return new ListResult.Summary(
+                done[0],
+                counts.getOrDefault("added", 0L),
+                counts.getOrDefault("changed", 0L),
+                counts.getOrDefault("unchanged", 0L),
+                counts.getOrDefault("removed", 0L),
+                counts.getOrDefault("skipped", 0L),
+                counts.getOrDefault("failed", 0L),
+                notes);
+    }
+}
