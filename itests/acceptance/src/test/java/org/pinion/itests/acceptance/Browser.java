@@ -141,7 +141,7 @@ final class Browser implements AutoCloseable {
                     driver.findElements(By.cssSelector(css)).stream()
                             .map(WebElement::getText)
                             .toList());
-            return all.contains(text) ? "" : all;
+            return all.contains(text) ? "" : "it says \"" + all + "\"";
         });
     }
 

@@ -381,7 +381,7 @@ class ConsoleTest {
         assertThat(browser.run("return document.activeElement.id")).isEqualTo("main");
         browser.find("body").sendKeys("/");
         browser.driver().switchTo().activeElement().sendKeys("nothing is called so", Keys.ENTER);
-        browser.awaitText("main", "No pin is like that");
+        browser.awaitText("main", "No pin matches");
         browser.control("Add").sendKeys(Keys.ENTER);
         browser.find("dialog");
         browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);

@@ -14,13 +14,15 @@
 
 /* Adding files and folders, by drag and drop onto any view, and pinning what others have. */
 
-import {address, askToSignIn, headers, post} from './api.js';
+import {get} from './api.js';
 import {button, dialog, h, icon, say, show} from './dom.js';
-import {cidIn} from './find.js';
-import {pinForm, pinQuery} from './options.js';
-import {bytes, plural} from './text.js';
+import {contentPathIn, encodedPath} from './find.js';
+import {changedOptions, mergePin, pinForm} from './options.js';
+import {bytes, plainly, plural} from './text.js';
+import {upload} from './uploads.js';
 
 const MOST_FILES = 100_000;
+const TYPING_PAUSE_MILLIS = 200;
 
 /* ---- what was dropped or chosen: entries {name, files: [{path, file}], size, isFolder} ---- */
 
@@ -79,116 +81,28 @@ function chosen(list) {
   return [...groups, ...[...folders].map(([name, files]) => group(name, files, true))];
 }
 
-/* ---- uploads, one after another, in a corner of the page ---- */
-
-const queue = [];
-let corner;
-let running = false;
-
-function transfer(job) {
-  return new Promise((resolve, reject) => {
-    const body = new FormData();
-    job.files.forEach(({path, file}) => body.append('file', file, encodeURIComponent(path)));
-    const request = new XMLHttpRequest();
-    request.open('POST', address('add', {'cid-version': 1, 'stream-channels': 'false', 'wrap-with-directory': job.wraps ? 'true' : null, ...job.query}));
-    Object.entries(headers()).forEach(([name, value]) => request.setRequestHeader(name, value));
-    request.upload.addEventListener('progress', (event) => {
-      job.bar.value = event.loaded / event.total;
-      job.note.textContent = event.loaded < event.total ? `${bytes(event.loaded)} of ${bytes(event.total)}` : 'Storing on the peers…';
-    });
-    request.addEventListener('load', () => {
-      let answer = null;
-      try {
-        answer = JSON.parse(request.responseText);
-      } catch {
-        // told below
-      }
-      if (request.status === 200 && Array.isArray(answer)) {
-        resolve(answer.at(-1).cid);
-      } else {
-        reject(Object.assign(new Error(answer?.message ?? `the peer answered ${request.status}`), {status: request.status}));
-      }
-    });
-    request.addEventListener('error', () => reject(new Error('The connection to the peer broke. Files that changed since they were chosen cannot be read either.')));
-    request.addEventListener('abort', () => reject(new Error('Stopped')));
-    job.stop = () => request.abort();
-    request.send(body);
-  });
-}
-
-async function work() {
-  if (running) {
-    return;
-  }
-  running = true;
-  for (let job = queue.shift(); job; job = queue.shift()) {
-    job.row.dataset.state = 'busy';
-    try {
-      const cid = await transfer(job);
-      job.row.dataset.state = 'good';
-      show(job.note, h('a', {href: `#/pins/${cid}`}, 'See where it is pinned'));
-      job.files = [];
-    } catch (error) {
-      if (error.status === 401) {
-        await askToSignIn();
-        queue.unshift(job);
-        continue;
-      }
-      job.row.dataset.state = 'bad';
-      show(job.note, error.message, ' ', button('Try again', {kind: 'tiny', onclick: () => enqueue(job)}));
-    }
-    job.bar.hidden = true;
-    job.stop = null;
-  }
-  running = false;
-  if ([...corner.querySelectorAll('li')].every((row) => row.dataset.state === 'good')) {
-    setTimeout(() => running || corner.matches(':hover, :focus-within') || (corner.hidden = true), 12_000);
-  }
-}
-
-function enqueue(job) {
-  if (!corner) {
-    const rows = h('ul');
-    corner = h('section', {class: 'uploads', 'aria-label': 'Uploads'}, h('header', null, h('h2', null, 'Uploads'), button('Close', {icon: 'close', only: true, kind: 'quiet', onclick: () => {
-      corner.hidden = true;
-    }})), rows);
-    document.body.append(corner);
-  }
-  corner.hidden = false;
-  if (!job.row) {
-    job.bar = h('progress', {max: 1, value: 0, 'aria-label': `Upload of ${job.name}`});
-    job.note = h('p', {class: 'note', 'aria-live': 'polite'});
-    job.row = h('li', null, icon(job.isFolder ? 'folder' : 'file'), h('div', null, h('b', null, job.name), job.bar, job.note),
-        button(`Stop or remove ${job.name}`, {icon: 'close', only: true, kind: 'tiny', onclick: () => {
-          const at = queue.indexOf(job);
-          at >= 0 && queue.splice(at, 1);
-          job.stop ? job.stop() : job.row.remove();
-        }}));
-    corner.querySelector('ul').prepend(job.row);
-  }
-  job.bar.hidden = false;
-  job.row.dataset.state = 'waiting';
-  job.note.textContent = 'Waiting';
-  queue.push(job);
-  work();
-}
-
-addEventListener('beforeunload', (event) => running && event.preventDefault());
-
 /* ---- the dialog ---- */
 
 /** Opens the dialog, with files that were dropped already or without. */
 export function openAdd(first) {
   let groups = first ?? [];
+  let typing;
   const files = h('input', {type: 'file', multiple: true, class: 'unseen', tabindex: '-1', 'aria-label': 'Files', onchange: () => take(chosen(files.files))});
   const folder = h('input', {type: 'file', webkitdirectory: true, class: 'unseen', tabindex: '-1', 'aria-label': 'Folder', onchange: () => take(chosen(folder.files))});
   const list = h('ul', {class: 'chosen'});
   const together = h('label', {class: 'check', hidden: true}, h('input', {type: 'checkbox', name: 'together'}), 'Put them into one folder, with one CID');
-  const cid = h('input', {name: 'cid', autocomplete: 'off', spellcheck: 'false', class: 'mono', placeholder: 'bafy…, ipfs://… or /ipfs/…/path', 'aria-label': 'CID or path of content that others have', oninput: () => tell()});
+  const cid = h('input', {name: 'cid', autocomplete: 'off', spellcheck: 'false', class: 'mono', placeholder: 'bafy…, ipfs://… or /ipfs/…/path', 'aria-label': 'CID or IPFS path', oninput: () => {
+    tell();
+    clearTimeout(typing);
+    typing = setTimeout(lookUp, TYPING_PAUSE_MILLIS);
+  }});
+  const known = h('div', {class: 'hint', role: 'status', hidden: true});
+  const problem = h('p', {class: 'wrong break', role: 'alert'});
   const zone = h('div', {class: 'zone'}, icon('upload'), h('p', null, h('b', null, 'Drop files or folders here')),
       h('div', {class: 'row'}, button('Choose files', {onclick: () => files.click()}), button('Choose a folder', {onclick: () => folder.click()})), files, folder);
-  const or = h('div', {class: 'or'}, h('label', null, 'or pin what is on IPFS already', cid));
-  const form = pinForm(null, [zone, list, together, or]);
+  const or = h('div', {class: 'or'}, h('label', null, 'Or pin content that is on IPFS', cid), known);
+  const form = pinForm([], zone, list, together, or);
+  form.append(problem);
   const submit = button('Add', {kind: 'primary', type: 'submit', form: form.id});
   const box = dialog('Add to the cluster', form, [button('Cancel', {onclick: () => box.close()}), submit]);
   box.classList.add('adding');
@@ -209,7 +123,25 @@ export function openAdd(first) {
     or.hidden = groups.length > 0;
     submit.disabled = groups.length === 0 && !cid.value.trim();
     submit.querySelector('span').textContent = groups.length === 0 && cid.value.trim() ? 'Pin' : 'Add';
-    form.elements.name.placeholder = groups.length === 1 ? groups[0].name : 'What people will look for';
+    form.elements.name.placeholder = groups.length === 1 ? groups[0].name : 'A name to find it by';
+    form.elements.copies.options[0].text = 'Cluster default';
+    form.elements.expires.options[0].text = 'Never';
+    known.hidden = true;
+    problem.textContent = '';
+  };
+  const lookUp = async () => {
+    const text = cid.value;
+    const content = contentPathIn(text);
+    const pin = content?.path.length === 0 && await get(`allocations/${content.cid}`).catch(() => null);
+    if (pin && text === cid.value && groups.length === 0) {
+      known.hidden = false;
+      show(known, icon('check'), h('div', {class: 'break'},
+          h('b', null, 'Already pinned', pin.name && ' as ', pin.name && h('a', {href: `#/pins/${pin.cid}`, onclick: () => box.close()}, pin.name)),
+          h('p', null, 'What you leave empty keeps its value.')));
+      form.elements.name.placeholder = pin.name || form.elements.name.placeholder;
+      form.elements.copies.options[0].text = form.elements.expires.options[0].text = 'Leave as it is';
+      submit.querySelector('span').textContent = 'Update';
+    }
   };
 
   box.addEventListener('drop', async (event) => {
@@ -224,23 +156,24 @@ export function openAdd(first) {
   });
   form.addEventListener('submit', async (event) => {
     event.preventDefault();
-    const query = pinQuery(form);
+    const options = changedOptions(form);
     if (groups.length > 0) {
       const isOne = form.elements.together.checked && groups.length > 1;
-      const jobs = isOne ? [{...group(query.name || 'New folder', groups.flatMap((one) => one.files), true), wraps: true}] : groups;
-      jobs.forEach((job) => enqueue({...job, query: {...query, name: query.name || job.name}}));
+      const uploads = isOne ? [{...group(options.name || 'New folder', groups.flatMap((one) => one.files), true), wraps: true}] : groups;
+      uploads.forEach((one) => upload(one, options));
       box.close();
       return;
     }
-    const text = cid.value.trim();
-    const path = text.replace(/^ipfs:\/\//, '').replace(/^.*\/ipfs\//, '');
+    const content = contentPathIn(cid.value) ?? {cid: cid.value.trim(), path: []};
     submit.disabled = true;
     try {
-      const pin = await post(path.includes('/') ? `pins/ipfs/${path.split('/').map(encodeURIComponent).join('/')}` : `pins/${encodeURIComponent(cidIn(text) ?? text)}`, {query});
+      const {pin, wasPinned} = await mergePin(`${content.path.length > 0 ? 'ipfs/' : ''}${encodedPath(content.cid, content.path)}`, options);
       box.close();
+      wasPinned && say('This was already pinned. What you left empty has kept its value.');
       location.hash = `#/pins/${pin.cid}`;
     } catch (error) {
-      say(error.message, 'bad');
+      problem.textContent = plainly(error.message);
+      problem.scrollIntoView({block: 'nearest'});
       submit.disabled = false;
     }
   });

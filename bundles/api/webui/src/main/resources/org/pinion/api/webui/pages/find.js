@@ -12,34 +12,56 @@
  * limitations under the License.
  */
 
-/* What people type or choose, as conditions of the API's lists. */
+/* What the text in the search field or in the Add dialog stands for. */
 
-const CID = /^(Qm[1-9A-HJ-NP-Za-km-z]{44}|b[a-z2-7]{7,}|z[1-9A-HJ-NP-Za-km-z]{20,}|[fF][0-9a-fA-F]{9,}|k[0-9a-z]{20,})$/;
+const CID = /^(Qm[1-9A-HJ-NP-Za-km-z]{44}|ba[e-h][a-z2-7]{5,}|z[1-9A-HJ-NP-Za-km-z]{20,}|[fF]01[0-9a-fA-F]{6,}|k[0-9a-z]{20,})$/;
 
-/** The CID in a text such as ipfs://…, /ipfs/…, or a gateway's address; null if it is something else. */
-export function cidIn(text) {
-  const bare = text.trim().replace(/^ipfs:\/\//, '').replace(/^.*\/ipfs\//, '').split(/[/?#]/)[0];
-  return CID.test(bare) ? bare : null;
+/**
+ * The CID and the path in a text such as CID/a/b, /ipfs/…, ipfs://… or a gateway's URL. It checks only the form, so the
+ * beginning of a CID can match too.
+ * @param {string} text
+ * @returns {{cid: string, path: string[]} | null}
+ */
+export function contentPathIn(text) {
+  const isUrl = /^[a-z]+:\/\//.test(text.trim());
+  const bare = text.trim().replace(/^ipfs:\/\/(ipfs\/)?|^(https?:\/\/.*?)?\/ipfs\//, '').replace(/^https?:\/\/(\w+)\.ipfs\.[^/]+/, '$1');
+  const [cid, ...path] = (isUrl ? bare.split(/[?#]/)[0] : bare).split('/').filter(Boolean);
+  return cid && CID.test(cid) ? {cid, path: isUrl ? path.map(decoded) : path} : null;
 }
 
-/** Words like kind=backup are metadata, everything else is the beginning of a name. */
-export function conditions(text) {
-  const query = {};
-  const words = text.trim().split(/\s+/).filter(Boolean);
-  if (words.length > 0 && words.every((word) => /^[^=]+=./.test(word))) {
-    words.forEach((word) => {
-      const equals = word.indexOf('=');
-      query[`meta-${word.slice(0, equals)}`] = word.slice(equals + 1);
-    });
-  } else if (text.trim()) {
-    query['name-prefix'] = text.trim();
+/**
+ * @param {string} segment of a URL
+ * @returns {string} unchanged if its percent signs are no escapes
+ */
+function decoded(segment) {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
   }
-  return query;
 }
 
-/** A field of a CSV file; what a table program would take for a formula stays text. */
-export function field(value) {
-  const text = value === null || value === undefined ? '' : String(value);
-  const safe = /^[\s]*[=+\-@]/.test(text) || /^[\t\r\n]/.test(text) ? `'${text}` : text;
-  return `"${safe.replaceAll('"', '""')}"`;
+/**
+ * @param {string} cid
+ * @param {string[]} [path]
+ * @returns {string} CID/a/b, encoded for a URL
+ */
+export function encodedPath(cid, path = []) {
+  return [cid, ...path].map(encodeURIComponent).join('/');
+}
+
+/**
+ * Words such as kind=backup select by metadata; any other text is a part of a name or the beginning of a CID.
+ * @param {string} text
+ * @returns {Record<string, string>} parameters of the pin list
+ */
+export function conditions(text) {
+  const words = text.trim().split(/\s+/).filter(Boolean);
+  if (!words.every((word) => /^[^=]+=./.test(word))) {
+    return {search: text.trim()};
+  }
+  return Object.fromEntries(words.map((word) => {
+    const equals = word.indexOf('=');
+    return [`meta-${word.slice(0, equals)}`, word.slice(equals + 1)];
+  }));
 }

@@ -12,158 +12,163 @@
  * limitations under the License.
  */
 
-/* One pin: how it is on every peer, what it is, and what can be done with it. */
+/* The view of one pin: its content, its copies on the peers, and its options. */
 
-import {ApiError, get, post} from './api.js';
+import {get} from './api.js';
 import {colour, every, learnNames, nameOf} from './cluster.js';
-import {button, confirm, copy, dialog, h, icon, say, show} from './dom.js';
-import {cidIn} from './find.js';
+import {button, copy, h, icon, say, show} from './dom.js';
+import {FileBrowser} from './file-browser.js';
 import {events, listen} from './live.js';
-import {pinForm, pinQuery} from './options.js';
-import {gateway} from './share.js';
-import {ago, isTime, kind, moment, plainly, plural, status} from './text.js';
+import {copiesOf, mergePin} from './options.js';
+import {change, retry, unpin} from './pin-actions.js';
+import {moodOf, reason, replication} from './pin-row.js';
+import {findGateway, openShare} from './share.js';
+import {ago, bytes, isTime, kind, moment, plural, status} from './text.js';
 
-function peerRow([id, one], cid) {
-  const mood = kind(one.status);
-  const before = mood === 'busy' && events.find((event) => event.cid === cid && event.peer === id && event.error)?.error;
-  return h('tr', {'data-kind': mood},
-      h('td', {class: 'main'}, h('span', {class: 'who', 'data-colour': colour(id)}, one.peername || nameOf(id))),
-      h('td', {class: 'state'}, h('span', {class: 'badge', 'data-kind': mood}, status(one.status))),
-      h('td', {class: 'meta'}, one.error && h('p', {class: 'error', title: one.error}, plainly(one.error)),
-          one.attempt_count > 1 && h('span', {class: 'quiet'}, plural(one.attempt_count, 'try', 'tries')),
-          before && h('p', {class: 'quiet', title: before}, `last time: ${plainly(before)}`)),
-      h('td', {class: 'when', title: moment(one.timestamp)}, isTime(one.timestamp) ? ago(one.timestamp) : ''));
+/** @typedef {import('./options.js').Pin} Pin */
+
+const REFRESH_SECONDS = 8;
+const EVENT_DELAY_MILLIS = 250;
+/** A peer that hangs delays the statuses; the content does not wait longer than this for them. */
+const STATUS_WAIT_MILLIS = 1500;
+
+/**
+ * @param {string} id of the peer
+ * @param {{status: string, peername: string, error: string, timestamp: string, attempt_count: number, fetched_bytes?: number, total_bytes?: number}} peer
+ * @param {string} cid
+ * @returns {HTMLElement}
+ */
+function peerItem(id, peer, cid) {
+  const earlier = kind(peer.status) === 'busy' && events.find((event) => event.cid === cid && event.peer === id && event.error)?.error;
+  const why = peer.error || (earlier && `The last attempt failed: ${reason(earlier)}`);
+  const notes = [
+    peer.fetched_bytes > 0 && `${bytes(peer.fetched_bytes)} ${peer.total_bytes ? `of ${bytes(peer.total_bytes)}` : 'fetched'}`,
+    peer.attempt_count > 1 && plural(peer.attempt_count, 'attempt'),
+    kind(peer.status) !== 'idle' && peer.status !== 'cluster_error' && isTime(peer.timestamp) && ago(peer.timestamp),
+  ];
+  return h('li', {'data-kind': moodOf(peer.status)},
+      h('span', {class: 'who break', 'data-colour': colour(id)}, peer.peername && peer.peername !== id ? peer.peername : nameOf(id)),
+      h('span', {class: 'when', title: moment(peer.timestamp)}, notes.filter(Boolean).join(', ')),
+      h('span', {class: 'badge', 'data-kind': moodOf(peer.status)}, status(peer.status)),
+      Boolean(why) && h('p', {class: 'why', title: why}, reason(why)));
 }
 
-function copies(pin) {
-  const {replication_factor_min: min, replication_factor_max: max} = pin;
-  return min < 0 || max < 0 ? 'on every peer' : min === max ? String(min) : `${min} to ${max}`;
-}
-
+/**
+ * @param {Pin & {mode: string, allocations: string[], origins: string[] | null, reference: string | null}} pin
+ * @returns {(HTMLElement | false)[]}
+ */
 function details(pin) {
+  const definitions = (rows) => h('dl', null, rows.filter(Boolean).map(([name, value]) => h('div', {class: 'break'}, h('dt', null, name), h('dd', null, value))));
   const metadata = Object.entries(pin.metadata ?? {});
-  const rows = [
-    ['Copies', copies(pin)],
-    ['Type', pin.type === 'pin' ? `${pin.mode} pin` : pin.type],
-    ['Created', moment(pin.timestamp)],
-    ['Expires', isTime(pin.expire_at) ? moment(pin.expire_at) : 'never'],
-    pin.allocations?.length && ['For peers', pin.allocations.map(nameOf).join(', ')],
-    pin.origins?.length && ['Origins', pin.origins.map((one) => h('code', {class: 'break'}, one))],
-    pin.reference && ['Refers to', h('a', {href: `#/pins/${pin.reference}`, class: 'mono break'}, pin.reference)],
-  ].filter(Boolean);
   return [
-    h('dl', null, rows.map(([name, value]) => h('div', null, h('dt', null, name), h('dd', null, value)))),
-    metadata.length > 0 && [h('h3', null, 'Metadata'), h('dl', null, metadata.map(([name, value]) => h('div', null, h('dt', null, name), h('dd', {class: 'break'}, value))))],
+    definitions([
+      ['Size', typeof pin.size === 'number' ? bytes(pin.size) : 'Not known yet'],
+      ['Copies', copiesOf(pin)],
+      pin.allocations?.length && ['Allocated to', pin.allocations.map(nameOf).join(', ')],
+      ['Created', moment(pin.timestamp)],
+      ['Expires', isTime(pin.expire_at) ? moment(pin.expire_at) : 'Never'],
+      ['Type', pin.type === 'pin' ? `${pin.mode === 'direct' ? 'Direct' : 'Recursive'} pin` : pin.type],
+      pin.origins?.length && ['Origins', pin.origins.map((origin) => h('div', {class: 'mono'}, origin))],
+      pin.reference && ['Refers to', h('a', {href: `#/pins/${pin.reference}`, class: 'mono'}, pin.reference)],
+    ]),
+    metadata.length > 0 && h('h3', null, 'Metadata'),
+    metadata.length > 0 && definitions(metadata),
   ];
 }
 
-function summary(peers) {
-  const there = Object.values(peers).filter((one) => one.status !== 'remote');
-  const good = there.filter((one) => one.status === 'pinned').length;
-  const bad = there.filter((one) => kind(one.status) === 'bad').length;
-  const busy = there.filter((one) => kind(one.status) === 'busy').length;
-  return [bad ? 'bad' : busy ? 'busy' : good ? 'good' : 'idle', [
-    good && `pinned on ${plural(good, 'peer')}`, busy && `on its way to ${busy}`, bad && `failed on ${bad}`,
-  ].filter(Boolean).join(', ') || 'on no peer'];
+/**
+ * @param {ReturnType<typeof replication>} copies
+ * @returns {string}
+ */
+function summary({pinned, busy, failed, unreachable, sharded}) {
+  return [
+    sharded && 'stored in shards', pinned && `pinned on ${plural(pinned, 'peer')}`, busy && `in progress on ${plural(busy, 'peer')}`,
+    failed && `failed on ${plural(failed, 'peer')}`, unreachable && `${plural(unreachable, 'peer')} unreachable`,
+  ].filter(Boolean).join(', ') || 'on no peer';
 }
 
-export async function pin({root, signal, rest}) {
-  const cid = cidIn(rest[0]) ?? rest[0];
-  const title = h('h1', {class: 'break'}, ' ');
-  const state = h('p', {class: 'summary'});
+/**
+ * @param {{root: HTMLElement, signal: AbortSignal, rest: string[], query: URLSearchParams}} view
+ */
+export function pin({root, signal, rest: [cid, ...path], query}) {
+  const encoded = encodeURIComponent(cid);
+  /** @type {Pin | null} */
+  let current = null;
+  const browser = new FileBrowser({cid, path: path.filter(Boolean), after: query.get('after') ?? ''}, signal);
+  const title = h('h1', {class: 'break'}, 'Pin');
+  const state = h('p', {class: 'summary', 'data-kind': 'idle'}, 'Asking the peers…');
   const problem = h('div');
-  const actions = h('div', {class: 'actions'});
-  const rows = h('tbody');
+  const peers = h('ul', {class: 'copies'}, h('li', {class: 'waiting'}, 'Waiting for every peer…'));
   const facts = h('div', {class: 'facts-of'});
+  const layout = h('div', {class: 'pin-layout', hidden: true}, browser.element,
+      h('section', {class: 'card copies-card'}, h('header', null, h('h2', null, 'Copies')), peers),
+      h('section', {class: 'card details-card'}, h('header', null, h('h2', null, 'Details')), facts));
+
+  const open = h('a', {class: 'button', target: '_blank', rel: 'noopener noreferrer', hidden: true}, icon('link'), h('span', null, 'Open'));
+  const linkGateway = () => findGateway(signal).then(({url}) => url && Object.assign(open, {href: `${url}/ipfs/${encoded}`, hidden: false}), () => {});
+  const pinIt = button('Pin it', {icon: 'pins', kind: 'primary', hidden: true, onclick: () => mergePin(encoded, {}).then(refresh, (error) => say(error.message, 'bad'))});
+  const retryIt = button('Retry', {icon: 'retry', kind: 'primary', hidden: true, onclick: () => retry([current]).then(refresh)});
+  const changeIt = button('Change', {icon: 'edit', onclick: () => change([current]).then(refresh)});
+  const actions = h('div', {class: 'actions', hidden: true}, retryIt, open,
+      button('Share', {icon: 'share', onclick: () => openShare(cid, []).then(linkGateway)}), changeIt,
+      button('Unpin', {icon: 'trash', onclick: async () => {
+        if ((await unpin([current])).length > 0) {
+          location.hash = '#/pins';
+        }
+      }}));
   show(root,
       h('a', {class: 'up', href: '#/pins'}, icon('back'), 'Pins'),
       h('div', {class: 'title tall'}, h('div', null, title,
-          h('p', {class: 'cid'}, h('code', {class: 'break'}, cid), button('Copy CID', {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(cid, 'CID')})), state), actions),
-      problem,
-      h('div', {class: 'halves'},
-          h('section', {class: 'card flush'}, h('header', null, h('h2', null, 'On every peer')), h('table', {class: 'statuses'}, h('thead', null, h('tr', null,
-              h('th', {scope: 'col'}, 'Peer'), h('th', {scope: 'col'}, 'Status'), h('th', {scope: 'col'}, 'Why'), h('th', {scope: 'col'}, 'Since'))), rows)),
-          h('section', {class: 'card'}, h('header', null, h('h2', null, 'Details')), facts)));
+          h('p', {class: 'cid'}, h('code', {class: 'break'}, cid), button('Copy CID', {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(cid, 'CID')})), state), pinIt, actions),
+      problem, layout);
 
-  let current = null;
-  const link = gateway(signal).catch(() => null);
-
-  const act = async (task, done) => {
-    try {
-      await task();
-      say(done);
-      refresh();
-    } catch (error) {
-      say(error.message, 'bad');
-    }
-  };
-
-  const edit = () => {
-    const form = pinForm(current);
-    const box = dialog('Change this pin', form, [button('Cancel', {onclick: () => box.close()}),
-      button('Save', {kind: 'primary', type: 'submit', form: form.id})]);
-    form.addEventListener('submit', (event) => {
-      event.preventDefault();
-      act(async () => {
-        await post(`pins/${cid}`, {query: pinQuery(form, current)});
-        box.close();
-      }, 'Changed');
-    });
-  };
-
-  const remove = async () => {
-    if (await confirm('Unpin this?', `${current.name || cid} goes from every peer of the cluster. If the trash is on, Maintenance can restore it for a while.`, 'Unpin')) {
-      try {
-        await post(`pins/${cid}`, {method: 'DELETE'});
-        say('Unpinned');
-        location.hash = '#/pins';
-      } catch (error) {
-        say(error.message, 'bad');
-      }
-    }
-  };
-
-  const tellActions = async (mood) => {
-    const at = await link;
-    const isStuck = mood === 'bad';
-    show(actions, current === null ? button('Pin it', {icon: 'pins', kind: 'primary', onclick: () => act(() => post(`pins/${cid}`), 'Pinned')}) : [
-      isStuck && button('Try again', {icon: 'retry', kind: 'primary', onclick: () => act(() => post(`pins/${cid}/recover`), 'It is tried again')}),
-      at && h('a', {class: 'button', href: `${at}/ipfs/${cid}`, target: '_blank', rel: 'noopener noreferrer'}, icon('link'), h('span', null, 'Open')),
-      button('Share', {icon: 'copy', onclick: () => copy(at ? `${at}/ipfs/${cid}` : `ipfs://${cid}`, 'Link')}),
-      current.type === 'pin' && button('Change', {icon: 'edit', onclick: edit}),
-      button('Unpin', {icon: 'trash', onclick: remove}),
-    ]);
-  };
-
-  let drawn = '';
-  const refresh = every(signal, 8, async () => {
-    const [info, found] = await Promise.all([get(`pins/${cid}`, null, signal),
-      get(`allocations/${cid}`, null, signal).catch((error) => {
-        if (error instanceof ApiError && error.status === 404) {
-          return null;
-        }
-        throw error;
-      }), learnNames(signal).catch(() => {})]);
-    current = found;
-    const peers = info?.peer_map ?? {};
-    const [mood, words] = summary(peers);
-    title.textContent = found ? found.name || 'Without a name' : 'Not in the pin set';
+  const showPin = () => {
+    title.textContent = current ? current.name || 'Unnamed' : 'Not in the pin set';
     document.title = `${title.textContent} · Pinion`;
-    state.dataset.kind = found ? mood : 'idle';
-    state.textContent = found ? words : 'Nobody has pinned this CID here.';
-    show(rows, Object.entries(peers).sort(([a], [b]) => nameOf(a).localeCompare(nameOf(b))).map((one) => peerRow(one, cid)));
-    show(facts, found ? details(found) : h('p', {class: 'quiet'}, 'Pin it, and the cluster finds the content, if anybody has it.'));
-    const key = `${found !== null}${mood}`;
-    if (key !== drawn) {
-      drawn = key;
-      await tellActions(mood);
+    browser.setName(current?.name ?? '');
+    show(facts, current ? details(current) : h('p', {class: 'quiet'}, 'If you pin this CID, the cluster fetches its content from the IPFS network.'));
+    layout.hidden = false;
+    pinIt.hidden = Boolean(current);
+    actions.hidden = !current;
+    changeIt.hidden = current?.type !== 'pin';
+  };
+  const showCopies = (peerMap) => {
+    const copies = replication(peerMap);
+    state.dataset.kind = layout.dataset.kind = current ? copies.mood : 'idle';
+    state.textContent = current ? summary(copies) : 'This CID is not pinned in this cluster.';
+    retryIt.hidden = copies.failed === 0;
+    show(peers, Object.entries(peerMap).sort(([a], [b]) => nameOf(a).localeCompare(nameOf(b))).map(([id, peer]) => peerItem(id, peer, cid)));
+    if (copies.pinned > 0 || copies.sharded) {
+      browser.open();
+    } else {
+      browser.holdBack(!current ? 'This content is not pinned here' : copies.unreachable ? 'No reachable peer has a complete copy' : 'No peer has a complete copy yet');
     }
+  };
+  const refresh = every(signal, REFRESH_SECONDS, async (isFirst) => {
+    try {
+      current = await get(`allocations/${encoded}`, {size: true}, signal);
+    } catch (error) {
+      if (error.status !== 404) {
+        state.hidden = layout.hidden;
+        throw error;
+      }
+      current = null;
+    }
+    state.hidden = false;
+    showPin();
+    const impatience = isFirst && current && setTimeout(() => browser.open(), STATUS_WAIT_MILLIS);
+    const info = await get(`pins/${encoded}`, {size: true}, signal);
+    clearTimeout(impatience);
+    showCopies(info?.peer_map ?? {});
   }, problem);
-  let soon;
-  listen(signal, (event, old) => {
-    if (!old && (event.cid ?? event.pin?.cid) === cid) {
-      clearTimeout(soon);
-      soon = setTimeout(refresh, 250);
+
+  let timer;
+  listen(signal, (event, isOld) => {
+    if (!isOld && (event.cid ?? event.pin?.cid) === (current?.cid ?? cid)) {
+      clearTimeout(timer);
+      timer = setTimeout(refresh, EVENT_DELAY_MILLIS);
     }
   });
+  learnNames(signal).catch(() => {});
+  linkGateway();
 }

@@ -12,260 +12,200 @@
  * limitations under the License.
  */
 
-/*
- * The pin set as a table that goes on while one scrolls. Only a few pages of it are in the browser at any time, whatever the
- * number of pins: those that were passed are asked for again on the way back.
- */
+/* The pin list: search, filters, order and selection. */
 
 import {get} from './api.js';
-import {eachItem, list} from './lists.js';
-import {learnNames, nameOf} from './cluster.js';
-import {button, copy, h, say, show} from './dom.js';
-import {cidIn, conditions, field} from './find.js';
+import {openAdd} from './add.js';
+import {every, learnNames} from './cluster.js';
+import {button, h, icon, show} from './dom.js';
+import {fileIcon} from './file-types.js';
+import {conditions, contentPathIn, encodedPath} from './find.js';
+import {eachItem, exportButton, importButton, list} from './lists.js';
 import {listen} from './live.js';
-import {ago, count, isTime, kind, moment, short, status} from './text.js';
+import {inGroups, undoBar} from './pin-actions.js';
+import {pinRow, updateRow} from './pin-row.js';
+import {PinSelection} from './pin-selection.js';
+import {ScrollingTable} from './scrolling-table.js';
+import {count} from './text.js';
 
-const PAGE = 60;
-const PAGES = 5;
+/** @typedef {import('./options.js').Pin} Pin */
+/** @typedef {{key: string, reverse: boolean}} Order */
 
-const FILTERS = {
-  '': 'All', pinned: 'Pinned', 'pinning,queued': 'On the way', error: 'Failed',
+const PAGE_SIZE = 60;
+const MAX_SORTED_HERE = 300;
+const STATUS_REFRESH_SECONDS = 4;
+const RELOAD_DELAY_MILLIS = 400;
+/** The pins that users have made; shards and their lists are left out. */
+const PIN_TYPES = 'pin,meta-pin';
+
+const STATUSES = [['', 'All'], ['pinned', 'Pinned'], ['pinning,queued', 'In progress'], ['error', 'Failed']];
+const AGES = [['', 'Any time'], ['1', 'Last hour'], ['24', 'Last day'], ['168', 'Last week'], ['720', 'Last 30 days']];
+/* The values of "sort" in the address; a minus reverses. The first order of each column is the one that a click gives. */
+const ORDERS = [['-created', 'Newest first'], ['created', 'Oldest first'], ['name', 'Name, A to Z'], ['-name', 'Name, Z to A'], ['-size', 'Largest first'], ['size', 'Smallest first']];
+/** The value by which a pin is sorted. */
+const SORT_VALUES = {created: (pin) => pin.created ?? pin.timestamp, name: (pin) => pin.name, size: (pin) => pin.size};
+const COMPARATORS = {
+  created: (a, b) => Date.parse(a.created) - Date.parse(b.created),
+  name: (a, b) => a.name.localeCompare(b.name),
+  size: (a, b) => (a.size ?? -1) - (b.size ?? -1),
 };
-const AGES = {'': 'Any time', 1: 'Last hour', 24: 'Last day', 168: 'Last week', 720: 'Last 30 days'};
 
-/** One dot for each peer that has to do with a pin, and the same in words. */
-export function dots(peerMap) {
-  const all = Object.entries(peerMap ?? {}).filter(([, one]) => one.status !== 'remote' && one.status !== 'unpinned');
-  const moods = all.map(([, one]) => kind(one.status));
-  const good = moods.filter((mood) => mood === 'good').length;
-  const bad = moods.includes('bad');
-  const words = all.length === 0 ? 'nowhere' : good === all.length ? `${good} of ${good}` : `${good} of ${all.length}`;
-  return h('span', {class: 'dots', 'data-kind': bad ? 'bad' : good === all.length && good > 0 ? 'good' : 'busy'},
-      h('span', {class: 'row', 'aria-hidden': 'true'}, all.slice(0, 12).map(([id, one], index) =>
-        h('i', {'data-kind': moods[index], title: `${one.peername || nameOf(id)}: ${status(one.status)}`}))),
-      h('span', null, bad ? `${words}, failed` : words));
-}
+/** The id of the control that changed the address; the view is built anew then, and gives the focus back to it. */
+let lastControl = '';
 
-function row(pin) {
-  const name = pin.name || pin.options?.name;
-  return h('tr', {'data-cid': pin.cid},
-      h('td', {class: 'main'},
-          h('a', {href: `#/pins/${pin.cid}`, class: name ? 'name' : 'name none'}, name || 'without a name'),
-          h('span', {class: 'cid'}, h('code', {title: pin.cid}, short(pin.cid, 12, 8)),
-              button(`Copy CID of ${name || pin.cid}`, {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(pin.cid, 'CID')}))),
-      h('td', {class: 'state'}, pin.peer_map ? dots(pin.peer_map) : h('span', {class: 'waiting'}, '···')),
-      h('td', {class: 'meta'}, Object.entries(pin.metadata ?? {}).slice(0, 3).map(([key, value]) => h('span', {class: 'tag', title: `${key}=${value}`}, `${key}=${value}`))),
-      h('td', {class: 'when', title: moment(pin.created ?? pin.timestamp)}, isTime(pin.created ?? pin.timestamp) ? ago(pin.created ?? pin.timestamp) : '–'));
-}
-
-/** The whole selection as a file, piece by piece, so that the browser never holds it as text. */
-async function save(query, control) {
-  const label = control.querySelector('span');
-  control.disabled = true;
-  let parts = [`${['cid', 'name', 'type', 'created', 'expires', 'replication_min', 'replication_max', 'allocations', 'metadata'].map(field).join(',')}\r\n`];
-  let all = [];
-  let rows = 0;
-  const pack = () => {
-    all = [new Blob([...all, ...parts])];
-    parts = [];
-  };
-  try {
-    await eachItem('allocations', query, undefined, (pin) => {
-      parts.push(`${[pin.cid, pin.name, pin.type, pin.timestamp, isTime(pin.expire_at) ? pin.expire_at : '', pin.replication_factor_min, pin.replication_factor_max,
-        (pin.allocations ?? []).join(' '), Object.keys(pin.metadata ?? {}).length ? JSON.stringify(pin.metadata) : ''].map(field).join(',')}\r\n`);
-      if (++rows % 20_000 === 0) {
-        pack();
-        label.textContent = count(rows);
-      }
-    });
-    pack();
-    const link = h('a', {href: URL.createObjectURL(new Blob(all, {type: 'text/csv'})), download: 'pins.csv'});
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-    say(`${count(rows)} pins exported`);
-  } catch (error) {
-    say(error.message, 'bad');
+/**
+ * @param {{root: HTMLElement, signal: AbortSignal, query: URLSearchParams}} view
+ */
+export async function pins({root, signal, query}) {
+  const text = query.get('find') ?? '';
+  const content = contentPathIn(text);
+  if (content && await isWholeCid(content.cid, signal)) {
+    location.replace(`#/pins/${encodedPath(content.cid, content.path)}`);
+  } else if (!signal.aborted) {
+    showList(root, query, signal);
   }
-  label.textContent = 'Export CSV';
-  control.disabled = false;
 }
 
-export function pins({root, signal, query: asked}) {
-  const text = asked.get('find') ?? '';
-  const cid = cidIn(text);
-  if (cid) {
-    location.replace(`#/pins/${cid}`);
-    return;
-  }
-  const filter = asked.get('status') === 'queued' ? 'pinning,queued' : asked.get('status') ?? '';
-  const hours = Number(asked.get('hours') ?? 0);
+/**
+ * @param {string} text
+ * @param {AbortSignal} signal
+ * @returns {Promise<boolean>} false for the beginning of a CID, which the peer cannot decode
+ */
+function isWholeCid(text, signal) {
+  return get(`allocations/${text}`, null, signal).then(() => true, (error) => error.status === 404);
+}
+
+/**
+ * @param {HTMLElement} root
+ * @param {URLSearchParams} query
+ * @param {AbortSignal} signal
+ */
+function showList(root, query, signal) {
+  const text = query.get('find') ?? '';
+  const status = query.get('status') === 'queued' ? 'pinning,queued' : query.get('status') ?? '';
+  const hours = Number(query.get('hours')) || 0;
+  const sort = ORDERS.find(([value]) => value === query.get('sort'))?.[0] ?? ORDERS[0][0];
+  const order = {key: sort.replace('-', ''), reverse: sort.startsWith('-')};
   const wanted = {...conditions(text), ...(hours && {'created-after': new Date(Date.now() - hours * 3_600_000).toISOString()})};
-  const selects = Object.keys(wanted).length > 0;
+  const isFiltered = Boolean(text || status || hours);
 
-  const total = h('span', {class: 'total'});
-  const table = h('table', {class: 'pins'}, h('thead', null, h('tr', null,
-      h('th', {scope: 'col'}, 'Name and CID'), h('th', {scope: 'col'}, 'Pinned on'), h('th', {scope: 'col'}, 'Metadata'), h('th', {scope: 'col'}, 'Created'))));
-  const above = h('div', {class: 'edge'});
-  const below = h('div', {class: 'edge', role: 'status'});
-  const fresh = h('button', {type: 'button', class: 'fresh', hidden: true, onclick: () => restart()}, 'The pin set has changed: show it as it is now');
-
-  const change = (name, value) => {
-    const next = new URLSearchParams(asked);
+  const navigate = (name, value, control) => {
+    const next = new URLSearchParams(query);
     value ? next.set(name, value) : next.delete(name);
+    lastControl = control.id;
     location.hash = `#/pins${next.size ? `?${next}` : ''}`;
   };
-  const exporting = button('Export CSV', {icon: 'download', onclick: () => save({...wanted, filter: 'pin,meta-pin'}, exporting)});
+  const select = (label, name, choices, chosen) => h('select', {id: `choose-${name}`, 'aria-label': label, onchange: ({target}) => navigate(name, target.value, target)},
+      choices.map(([value, words]) => h('option', {value, selected: value === chosen}, words)));
+  const column = (label, key, style) => h('th', {scope: 'col', class: style, 'aria-sort': order.key === key && (order.reverse ? 'descending' : 'ascending')},
+      h('button', {type: 'button', id: `sort-${key}`, onclick: ({currentTarget}) =>
+        navigate('sort', ORDERS.find(([value]) => value.endsWith(key) && value !== sort)[0], currentTarget)}, label, icon('down')));
+
+  const total = h('span', {class: 'total'});
+  const stale = h('button', {type: 'button', class: 'fresh', hidden: true, onclick: () => reload()}, 'Pins have changed. Refresh the list');
+  const selection = new PinSelection(() => {
+    reload();
+    (undoBar.hidden ? selection.all : undoBar.querySelector('button')).focus({preventScroll: true});
+  });
+  const table = h('table', {class: 'pins', 'aria-label': 'Pins', onkeydown: (event) => event.key === 'Escape' && selection.clear()}, h('thead', null, h('tr', null,
+      h('th', {scope: 'col', class: 'pick'}, h('label', null, selection.all)), column('Name', 'name', 'main'),
+      h('th', {scope: 'col', class: 'state'}, 'Copies'), column('Size', 'size', 'size'), column('Created', 'created', 'when'))));
+  let statuses = Promise.resolve();
+  const pages = new ScrollingTable(table, {
+    load: async (cursor) => {
+      const {found, next} = await loadPins({...wanted, ...cursor, size: true}, status, order, signal);
+      return {rows: found.map((pin) => pinRow(pin, selection.checkbox(pin))), next};
+    },
+    empty: () => emptyList(isFiltered),
+    changed: () => {
+      selection.update();
+      // Names appear at once, and statuses follow one request at a time: a peer that hangs must not take all of the browser's connections.
+      statuses = statuses.then(() => loadStatuses([...table.querySelectorAll('tbody tr:has(.waiting)')], signal));
+    },
+  }, signal);
+  const reload = () => {
+    stale.hidden = true;
+    scrollTo(0, 0);
+    pages.restart();
+    isFiltered || get('ui/api/overview', null, signal).then((overview) => show(total, overview.pins !== undefined && count(overview.pins)), () => {});
+  };
+
   show(root,
-      h('div', {class: 'title'}, h('h1', null, text ? `Pins with ${text.includes('=') ? '' : 'a name like '}“${text}”` : 'Pins'), total, exporting),
+      h('div', {class: 'title'}, h('h1', {class: 'break'}, text ? `Pins matching “${text}”` : 'Pins'), total,
+          h('div', {class: 'actions'}, importButton(reload), exportButton({...wanted, filter: PIN_TYPES}))),
       h('div', {class: 'tools'},
-          h('div', {class: 'chips', role: 'group', 'aria-label': 'Status'}, Object.entries(FILTERS).map(([value, label]) =>
-            h('button', {type: 'button', 'aria-pressed': String(value === filter), onclick: () => change('status', value)}, label))),
-          h('select', {'aria-label': 'Created', onchange: (event) => change('hours', event.target.value)}, Object.entries(AGES).sort((a, b) => a[0] - b[0]).map(([value, label]) =>
-            h('option', {value, selected: Number(value) === hours}, label)))),
-      fresh, h('section', {class: 'card flush'}, above, table, below));
+          h('div', {class: 'chips', role: 'group', 'aria-label': 'Status'}, STATUSES.map(([value, label], index) =>
+            h('button', {type: 'button', id: `status-${index}`, 'aria-pressed': String(value === status), onclick: ({target}) => navigate('status', value, target)}, label))),
+          select('Created', 'hours', AGES, hours ? String(hours) : ''), select('Order', 'sort', ORDERS, sort)),
+      undoBar, stale, selection.bar, h('section', {class: 'card flush'}, pages.above, table, pages.below));
+  lastControl && document.getElementById(lastControl)?.focus();
+  lastControl = '';
 
-  /* starts[n] is the CID behind which page n begins; shown are the pages first to last */
-  let starts;
-  let first;
-  let last;
-  let ended;
-  let old = [];
-  let busy = false;
-  let run = 0;
-
-  const load = async (number) => {
-    const query = {...wanted, limit: PAGE, after: starts[number]};
-    const body = h('tbody');
-    if (filter) {
-      const found = await list('pins', {...query, filter}, signal);
-      show(body, found.map(row));
-      return {body, found};
-    }
-    const found = await list('allocations', {...query, filter: 'pin,meta-pin'}, signal);
-    show(body, found.map(row));
-    if (found.length > 0) {
-      fillStates(body, query);
-    }
-    return {body, found};
-  };
-
-  /* names are there at once, statuses when all peers have answered */
-  const fillStates = async (body, query) => {
-    try {
-      const cells = new Map([...body.rows].map((one) => [one.dataset.cid, one.querySelector('.state')]));
-      await eachItem('pins', query, signal, (pin) => {
-        const cell = cells.get(pin.cid);
-        cell && show(cell, dots(pin.peer_map));
-      });
-    } catch {
-      body.querySelectorAll('.waiting').forEach((one) => show(one, 'not known'));
-    }
-  };
-
-  const more = async () => {
-    if (busy || ended) {
-      return;
-    }
-    busy = true;
-    const mine = run;
-    below.textContent = 'Loading…';
-    try {
-      const {body, found} = await load(last + 1);
-      if (mine !== run) {
-        return;
-      }
-      old.forEach((one) => one.remove());
-      old = [];
-      last++;
-      ended = found.length < PAGE;
-      if (!ended) {
-        starts[last + 1] = found.at(-1).cid;
-      }
-      table.append(body);
-      if (last - first >= PAGES) {
-        const [gone] = table.tBodies;
-        const height = gone.getBoundingClientRect().height;
-        gone.remove();
-        scrollBy(0, -height);
-        first++;
-      }
-      below.textContent = !ended ? '' : last === 0 && found.length === 0
-        ? (selects || filter ? 'No pin is like that.' : 'Nothing is pinned yet. Drop files anywhere on this page.') : '';
-      above.textContent = first > 0 ? '…' : '';
-    } catch (error) {
-      if (!signal.aborted) {
-        show(below, h('span', {class: 'failure', role: 'alert'}, error.message), button('Try again', {icon: 'retry', onclick: () => more()}));
-      }
-      return;
-    } finally {
-      busy = false;
-    }
-    look();
-  };
-
-  const back = async () => {
-    if (busy || first === 0) {
-      return;
-    }
-    busy = true;
-    try {
-      const {body} = await load(first - 1);
-      first--;
-      table.tHead.after(body);
-      scrollBy(0, body.getBoundingClientRect().height);
-      if (last - first >= PAGES) {
-        table.tBodies[table.tBodies.length - 1].remove();
-        last--;
-        ended = false;
-      }
-      above.textContent = first > 0 ? '…' : '';
-    } catch (error) {
-      say(error.message, 'bad');
-    } finally {
-      busy = false;
-    }
-    look();
-  };
-
-  const look = () => {
-    if (signal.aborted) {
-      return;
-    }
-    if (below.getBoundingClientRect().top < innerHeight + 600) {
-      more();
-    } else if (first > 0 && above.getBoundingClientRect().bottom > -600) {
-      back();
-    }
-  };
-
-  const restart = () => {
-    run++;
-    [starts, first, last, ended, busy] = [[null], 0, -1, false, false];
-    old = [...table.tBodies]; // until others are there
-    fresh.hidden = true;
-    more();
-  };
-
-  addEventListener('scroll', look, {signal, passive: true});
-  addEventListener('resize', look, {signal, passive: true});
-  const tellTotal = () => !selects && !filter && get('ui/api/overview', null, signal).then((now) => {
-    total.textContent = now.pins === undefined ? '' : count(now.pins);
-  }).catch(() => {});
-  let soon;
-  listen(signal, (event, old) => {
-    if (old) {
-      return;
-    }
-    if (/^(pin_|reset|cut)/.test(event.type)) {
-      clearTimeout(soon);
-      // the beginning follows by itself; further down the list would jump under the reader's eyes
-      soon = setTimeout(() => {
-        tellTotal();
-        scrollY < 40 && first === 0 ? restart() : fresh.hidden = false;
-      }, 400);
+  let timer = 0;
+  listen(signal, (event, isOld) => {
+    if (!isOld && /^(pin_|reset|cut)/.test(event.type)) {
+      clearTimeout(timer);
+      timer = setTimeout(() => {
+        // Rows must not move while the user reads further down or works with them.
+        const isInUse = !pages.isAtTop || !selection.isEmpty || table.querySelector('tbody:focus-within');
+        isInUse ? stale.hidden = false : reload();
+      }, RELOAD_DELAY_MILLIS);
     }
   });
+  signal.addEventListener('abort', () => clearTimeout(timer));
+  every(signal, STATUS_REFRESH_SECONDS, () => loadStatuses([...table.querySelectorAll('tbody tr:not([data-settled])')].filter(isInSight), signal));
   learnNames(signal).catch(() => {});
-  tellTotal();
-  restart();
+  reload();
+}
+
+/**
+ * @param {Record<string, unknown>} query the conditions and the cursor of the page
+ * @param {string} status empty for all pins
+ * @param {Order} order
+ * @param {AbortSignal} signal
+ * @returns {Promise<{found: Pin[], next: import('./scrolling-table.js').Cursor}>}
+ */
+async function loadPins(query, status, order, signal) {
+  if (status && status !== 'pinned' && !query.after) {
+    // In the order of their CIDs, peers list a few failed pins quickly. In any other order they look up every pin.
+    const found = await list('pins', {...query, filter: status, limit: MAX_SORTED_HERE + 1}, signal);
+    if (found.length <= MAX_SORTED_HERE) {
+      return {found: found.sort((a, b) => COMPARATORS[order.key](a, b) * (order.reverse ? -1 : 1)), next: null};
+    }
+  }
+  const page = {...query, filter: status || PIN_TYPES, sort: order.key, reverse: order.reverse || null, limit: PAGE_SIZE};
+  const found = await list(status ? 'pins' : 'allocations', page, signal);
+  const last = found[PAGE_SIZE - 1];
+  return {found, next: last ? {after: last.cid, 'after-value': SORT_VALUES[order.key](last)} : null};
+}
+
+/**
+ * @param {HTMLElement[]} rows
+ * @param {AbortSignal} signal
+ */
+async function loadStatuses(rows, signal) {
+  const byCid = new Map(rows.map((row) => [row.dataset.cid, row]));
+  for (const cids of inGroups([...byCid.keys()])) {
+    await eachItem('pins', {cids: cids.join(','), size: true}, signal, (pin) => byCid.has(pin.cid) && updateRow(byCid.get(pin.cid), pin))
+        .catch(({message}) => cids.forEach((cid) => byCid.get(cid).querySelector('.waiting')?.replaceWith(h('span', {class: 'quiet', title: message}, 'unknown'))));
+  }
+}
+
+/**
+ * @param {HTMLElement} row
+ * @returns {boolean} also false while its first status is on the way
+ */
+function isInSight(row) {
+  const {top, bottom} = row.getBoundingClientRect();
+  return bottom > 0 && top < innerHeight && !row.querySelector('.waiting');
+}
+
+/**
+ * @param {boolean} isFiltered
+ * @returns {HTMLElement}
+ */
+function emptyList(isFiltered) {
+  return h('div', {class: 'placeholder'}, fileIcon('pin'), isFiltered
+    ? [h('b', null, 'No pin matches'), h('p', null, 'Search for a part of a name, the beginning of a CID, or metadata as key=value.'), h('a', {class: 'button', href: '#/pins'}, 'Show all pins')]
+    : [h('b', null, 'Nothing is pinned yet'), h('p', null, 'Drop files anywhere on this page, pin a CID, or import a list of CIDs.'), button('Add content', {icon: 'add', kind: 'primary', onclick: () => openAdd()})]);
 }

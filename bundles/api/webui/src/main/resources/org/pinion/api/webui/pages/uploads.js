@@ -1,0 +1,144 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+/* Uploads, one after another, with their progress in a corner of the page. */
+
+import {address, askToSignIn, get, headers} from './api.js';
+import {button, h, icon, show} from './dom.js';
+import {mergeParameters, mergePin} from './options.js';
+import {bytes, plainly} from './text.js';
+
+/**
+ * @typedef {object} Files what gets one CID
+ * @property {string} name
+ * @property {{path: string, file: File}[]} files
+ * @property {boolean} isFolder
+ * @property {boolean} [wraps] whether the peer puts a directory around the files
+ */
+/** @typedef {Files & {options: Record<string, string>, row: HTMLElement, bar: HTMLProgressElement, note: HTMLElement, stop?: () => void}} Upload */
+
+const HIDE_AFTER_MILLIS = 12_000;
+
+/** @type {Upload[]} */
+const queue = [];
+let corner;
+let running = false;
+
+addEventListener('beforeunload', (event) => running && event.preventDefault());
+
+/**
+ * Adds files to the cluster. Content that is pinned already keeps every option that is not given.
+ * @param {Files} files
+ * @param {Record<string, string>} options
+ */
+export function upload(files, options) {
+  corner ??= document.body.appendChild(h('section', {class: 'uploads', 'aria-label': 'Uploads'},
+      h('header', null, h('h2', null, 'Uploads'), button('Close', {icon: 'close', only: true, kind: 'quiet', onclick: () => {
+        corner.hidden = true;
+      }})), h('ul')));
+  const job = {...files, options, bar: h('progress', {max: 1, value: 0, 'aria-label': `Upload of ${files.name}`}), note: h('p', {class: 'note', 'aria-live': 'polite'})};
+  job.row = h('li', null, icon(job.isFolder ? 'folder' : 'file'), h('div', null, h('b', null, job.name), job.bar, job.note),
+      button(`Stop or remove ${job.name}`, {icon: 'close', only: true, kind: 'tiny', onclick: () => {
+        queue.includes(job) && queue.splice(queue.indexOf(job), 1);
+        job.stop ? job.stop() : job.row.remove();
+      }}));
+  corner.querySelector('ul').prepend(job.row);
+  enqueue(job);
+}
+
+/** @param {Upload} job */
+function enqueue(job) {
+  corner.hidden = false;
+  job.bar.hidden = false;
+  job.row.dataset.state = 'waiting';
+  job.note.textContent = 'Waiting';
+  queue.push(job);
+  running || work();
+}
+
+/** Empties the queue. */
+async function work() {
+  running = true;
+  for (let job = queue.shift(); job; job = queue.shift()) {
+    job.row.dataset.state = 'busy';
+    try {
+      const root = await transfer(job);
+      const remark = await nameAfterFile(job, root).catch((error) => `Pinned, but its name was not stored: ${error.message}`);
+      job.row.dataset.state = 'good';
+      show(job.note, remark && `${remark} `, h('a', {href: `#/pins/${root.cid}`}, 'See where it is pinned'));
+      job.files = [];
+    } catch (error) {
+      if (error.status === 401) {
+        await askToSignIn();
+        queue.unshift(job);
+        continue;
+      }
+      job.row.dataset.state = 'bad';
+      show(job.note, plainly(error.message), ' ', button('Try again', {kind: 'tiny', onclick: () => enqueue(job)}));
+    }
+    job.bar.hidden = true;
+    job.stop = undefined;
+  }
+  running = false;
+  if ([...corner.querySelectorAll('li')].every((row) => row.dataset.state === 'good')) {
+    setTimeout(() => running || corner.matches(':hover, :focus-within') || (corner.hidden = true), HIDE_AFTER_MILLIS);
+  }
+}
+
+/**
+ * Gives the pin the file's name unless it has one. The upload cannot carry that name, because it would replace the name of
+ * content that is pinned already.
+ * @param {Upload} job
+ * @param {{cid: string, already_pinned?: boolean}} root
+ * @returns {Promise<string>} what the user should know; empty if nothing
+ */
+async function nameAfterFile(job, {cid, already_pinned: wasPinned}) {
+  const name = job.options.name || (wasPinned && (await get(`allocations/${cid}`)).name);
+  if (!name) {
+    await mergePin(cid, {name: job.name});
+  }
+  return wasPinned ? `Already pinned${job.options.name || !name ? '' : ` as “${name}”`}; what you left empty has kept its value.` : '';
+}
+
+/**
+ * Uses XMLHttpRequest, because fetch() does not report the progress of an upload.
+ * @param {Upload} job
+ * @returns {Promise<{cid: string, already_pinned?: boolean}>} the root
+ */
+function transfer(job) {
+  return new Promise((resolve, reject) => {
+    const body = new FormData();
+    job.files.forEach(({path, file}) => body.append('file', file, encodeURIComponent(path)));
+    const request = new XMLHttpRequest();
+    request.open('POST', address(`add?${mergeParameters(job.options)}`, {'cid-version': 1, 'stream-channels': 'false', 'wrap-with-directory': job.wraps}));
+    request.responseType = 'json';
+    Object.entries(headers()).forEach(([name, value]) => request.setRequestHeader(name, value));
+    request.upload.addEventListener('progress', (event) => {
+      job.bar.value = event.loaded / event.total;
+      job.note.textContent = event.loaded < event.total ? `${bytes(event.loaded)} of ${bytes(event.total)}` : 'Storing on the peers…';
+    });
+    request.addEventListener('load', () => {
+      const {status, response} = request;
+      if (status === 200 && Array.isArray(response)) {
+        resolve(response.at(-1));
+      } else {
+        reject(Object.assign(new Error(response?.message ?? `The peer responded with status ${status}.`), {status}));
+      }
+    });
+    request.addEventListener('error', () => reject(new Error('The connection to the peer broke, or a file has changed since it was chosen.')));
+    request.addEventListener('abort', () => reject(new Error('Stopped')));
+    job.stop = () => request.abort();
+    request.send(body);
+  });
+}
