@@ -17,6 +17,7 @@
 # IPFS_CLUSTER_PATH       the peer's folder, a volume
 # IPFS_CLUSTER_CONSENSUS  crdt or raft, for a new configuration
 # IPFS_CLUSTER_IPFS       kubo or embedded, for a new configuration
+# CLUSTER_INVITATION      an invitation with which a new configuration joins a cluster
 # DOCKER_DEBUG            not empty: echoes its commands
 set -e
 [ -z "${DOCKER_DEBUG:-}" ] || set -x
@@ -63,6 +64,9 @@ fi
     ipfs-cluster-service --version
     if [ -e "$folder/service.json" ]; then
         echo "Found IPFS cluster configuration at $folder"
+    elif [ -n "${CLUSTER_INVITATION:-}" ]; then
+        echo "No configuration at $folder yet: joining with CLUSTER_INVITATION"
+        ipfs-cluster-service init --ipfs "${IPFS_CLUSTER_IPFS:-kubo}"
     else
         echo "No configuration at $folder yet: making one"
         ipfs-cluster-service init --consensus "${IPFS_CLUSTER_CONSENSUS:-crdt}" --ipfs "${IPFS_CLUSTER_IPFS:-kubo}"

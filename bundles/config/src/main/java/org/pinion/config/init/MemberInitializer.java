@@ -89,13 +89,13 @@ public final class MemberInitializer {
                     "joining: " + folder + " belongs to a peer that has been started (it has "
                             + folder.relativize(data.get())
                             + "), whose pins would be merged into the cluster or replaced."
-                            + " Choose a new folder with --config; the invitation was not used");
+                            + " Choose a new folder with --config; nothing was changed");
         }
         if (Files.exists(folder.resolve(ServiceFile.FILE)) && !options.force()) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     "joining: " + folder.resolve(ServiceFile.FILE) + " exists. Replace it with --force, which keeps a"
-                            + " copy, or choose a new folder with --config; the invitation was not used");
+                            + " copy, or choose a new folder with --config; nothing was changed");
         }
     }
 

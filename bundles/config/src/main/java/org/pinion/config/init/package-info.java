@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Creates the files of a new peer or follower. */
+/** Creates the files of a new peer, an invited peer or a follower. */
 @NullMarked
 package org.pinion.config.init;
 

@@ -84,9 +84,11 @@ class InvitedPeersTest {
 
     @Test
     void aMemberThatWasOfflineTrustsTheInvitedPeer() throws Exception {
-        a.init(TestCluster.SECRET, json -> ((ObjectNode) json.at("/consensus/crdt"))
-                        .put("cluster_name", "pictures")
-                        .putArray("trusted_peers"))
+        a.init(
+                        TestCluster.SECRET,
+                        json -> ((ObjectNode) json.at("/consensus/crdt"))
+                                .put("cluster_name", "pictures")
+                                .putArray("trusted_peers"))
                 .start();
         b.with("CLUSTER_INVITATION", invite(a)).service("init").expectSuccess();
         b.configure(json -> {}).start();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The commands that every program has. Any thread. */
 public final class Catalogue {
     private static final Map<String, String> GROUPS = Map.of(
-            "peers", "List and remove peers of the cluster",
+            "peers", "List and remove peers; \"peers invite\" adds one",
             "pin", "Pin, unpin and list items of the shared pin set",
             "state", "Export, import and compact the pin set",
             "config", "Inspect the settings of the peers",

@@ -68,7 +68,7 @@ final class RowPrinter {
     /** The field {@code hint} goes to standard error, so that a script captures only the template's text. */
     private void hint(Object row) {
         String hint = JsonRows.text(row, "hint");
-        if (!hint.isEmpty()) {
+        if (!hint.isEmpty() && !form.template().contains("{hint}")) {
             call.output().flush();
             hint.lines().forEach(text -> call.surroundings().progress().println(line(text)));
         }

@@ -17,6 +17,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClientSettings;
@@ -29,6 +30,14 @@ import org.pinion.client.catalogue.Command;
 final class PeerCommandLookup {
     /** A typing error should not wait long for a peer that does not respond; {@code --timeout} replaces this limit. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** New users type these from the Start page, so they are no typing errors. */
+    private static final Set<String> INVITATION_WORDS = Set.of("invite", "invitations");
+
+    private static final String NO_INVITATIONS =
+            "\nInvitations need a running Pinion peer that supports them. This one is"
+                    + " stopped or still starting, or it runs IPFS Cluster or an earlier release; for those, start the new peer"
+                    + " with the cluster secret and --bootstrap.";
 
     private List<Command<ClientRun>> commands = List.of();
     private String failure = "";
@@ -67,6 +76,7 @@ final class PeerCommandLookup {
 
     /** The failure for a word that neither this program nor the peer knows. */
     CtlException unknown(String word) {
-        return new CtlException(CtlException.NO_SUCH_TOPIC, "No help topic for '" + word + "'" + failure);
+        String reason = failure.isEmpty() && INVITATION_WORDS.contains(word) ? NO_INVITATIONS : failure;
+        return new CtlException(CtlException.NO_SUCH_TOPIC, "No help topic for '" + word + "'" + reason);
     }
 }

@@ -72,6 +72,16 @@ class ContributedCommandsTest {
     }
 
     @Test
+    void aHintGoesToStandardError() {
+        bench.answer("GET /greetings/a", "{\"text\":\"Hello\",\"hint\":\"Next:\\n  wave\"}");
+
+        assertThat(bench.run("greet", "a")).isZero();
+
+        assertThat(bench.out).isEqualTo("Hello x\n");
+        assertThat(bench.err).isEqualTo("Next:\n  wave\n");
+    }
+
+    @Test
     void theResponseIsAlsoPrintedAsJsonAndAsATable() {
         bench.answer("GET /greetings/a", GREETING);
 
@@ -209,6 +219,15 @@ class ContributedCommandsTest {
 
             assertThat(reference.err).isEqualTo("No help topic for '" + unknown + "'\n");
             assertThat(reference.out).isEmpty();
+        }
+    }
+
+    @Test
+    void aPeerThatCannotInviteIsExplained() {
+        try (Bench reference = new Bench()) {
+            assertThat(reference.run("peers", "invite")).isEqualTo(3);
+
+            assertThat(reference.err).contains("IPFS Cluster or an earlier release", "--bootstrap");
         }
     }
 

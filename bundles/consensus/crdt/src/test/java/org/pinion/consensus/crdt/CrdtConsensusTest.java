@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.TestSection;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.gossip.TopicName;
 import org.pinion.consensus.crdt.store.CrdtRows;
@@ -45,9 +48,13 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.flow.Cursor;
 
@@ -286,6 +293,23 @@ class CrdtConsensusTest {
         assertThat(careful.consensus.isTrusted(careful.id)).isTrue();
         assertThat(careful.consensus.isTrusted(stranger.id)).isFalse();
         assertThat(careful.consensus.isTrusted(TestPeer.newId())).isFalse();
+    }
+
+    @Test
+    void trustRecordsTakePrecedenceOverTheList() {
+        PeerId invited = TestPeer.newId();
+        PeerId listed = TestPeer.newId();
+        TestPeer peer = start("a", TestPeer.settings(Map.of("trusted.peers", listed.toString())));
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        Map.of(invited, "trusted", listed, "distrusted")
+                .forEach((id, value) -> RecordRows.stage(
+                        batch,
+                        new RecordChange(TrustRecord.TABLE, id.toString(), value.getBytes(StandardCharsets.UTF_8), 1)));
+        peer.services.part(Datastore.class).get().write(batch, Durability.SYNC);
+        peer.consensus.changed(TrustRecord.TABLE, invited.toString());
+
+        assertThat(peer.consensus.isTrusted(invited)).isTrue();
+        assertThat(peer.consensus.isTrusted(listed)).isFalse();
     }
 
     @Test

@@ -20,10 +20,15 @@ import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The trusted peers: this peer, the configured ones, the invited ones, and those added at run time. Thread-safe. */
 public final class TrustedPeers implements TrustPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
+
     private final PeerId self;
     private final Set<PeerId> added = ConcurrentHashMap.newKeySet();
     private final Set<PeerId> removed = ConcurrentHashMap.newKeySet();
@@ -42,7 +47,14 @@ public final class TrustedPeers implements TrustPolicy {
 
     /** Reads the trust in invited peers from the cluster records. Blocks on the datastore. */
     public synchronized void loadInvited(Datastore store) {
-        invited = TrustRecord.readAll(RecordRows.records(store, TrustRecord.TABLE, ""));
+        try {
+            invited = TrustRecord.readAll(RecordRows.records(store, TrustRecord.TABLE, ""));
+        } catch (CorruptDataException e) {
+            // A damaged record must not keep the pin set from opening.
+            LOG.error(
+                    "cannot read which invited peers are trusted: {}; list them in consensus.crdt.trusted_peers",
+                    e.getMessage());
+        }
     }
 
     @Override
