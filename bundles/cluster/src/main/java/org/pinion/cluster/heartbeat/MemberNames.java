@@ -48,6 +48,7 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
     private final Part<ClusterConfig> config;
     private final Part<ReplicaController> controller;
     private final ClusterBoundary boundary;
+    private final StoredPeerNames stored;
 
     /** The names of all peers that have pinged, the longest silent first. A CRDT cluster lists only the live ones. */
     private final Map<PeerId, String> seen = new LinkedHashMap<>();
@@ -60,6 +61,7 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
         config = peer.part(ClusterConfig.class);
         controller = peer.part(ReplicaController.class);
         boundary = new ClusterBoundary(peer);
+        stored = new StoredPeerNames(peer, this::isAlive);
     }
 
     @Override
@@ -76,6 +78,7 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
     }
 
     private void remember(PeerId peer, String name) {
+        stored.put(peer, name);
         synchronized (seen) {
             String before = seen.remove(peer);
             // The ping that stands in for a peer which was just reached has no name.
@@ -128,6 +131,9 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
             synchronized (seen) {
                 name = seen.getOrDefault(peer, "");
             }
+        }
+        if (name.isEmpty()) {
+            name = stored.get(peer);
         }
         return name.isEmpty() ? peer.toString() : name;
     }

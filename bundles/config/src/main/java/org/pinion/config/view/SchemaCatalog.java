@@ -41,6 +41,11 @@ public final class SchemaCatalog implements SettingsCatalog {
     }
 
     @Override
+    public String description(String section) {
+        return schema.get().find(section).map(Section::description).orElse("");
+    }
+
+    @Override
     public List<SettingDescription> keys(String section) {
         return schema.get().find(section).stream()
                 .flatMap(found -> found.keys().stream())

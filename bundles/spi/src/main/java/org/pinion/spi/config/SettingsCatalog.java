@@ -22,6 +22,11 @@ public interface SettingsCatalog {
     /** Returns the labels of all sections that have a schema, whether or not they run, in the order of service.json. */
     List<String> sections();
 
+    /** Returns what a section does, in whole sentences; empty if it has no schema or no description. */
+    default String description(String section) {
+        return "";
+    }
+
     /**
      * Describes the keys of a section in the order of its schema.
      *

@@ -108,7 +108,7 @@ class ConsoleTest {
     @Test
     void everyViewFitsAPhoneAndAsksNobodyElse() {
         browser.open(open.apiPort(), "overview");
-        browser.awaitText("h1", "peers are well");
+        browser.awaitText("h1", "peers are healthy");
         browser.complaints();
         browser.resize(500, 900); // the narrowest window that Chromium makes
         for (String view : VIEWS) {
@@ -225,7 +225,7 @@ class ConsoleTest {
                 .get("identifier");
         try {
             browser.open(open.apiPort(), "overview");
-            browser.awaitText("h1", "well");
+            browser.awaitText("h1", "healthy");
             browser.await("it refreshes", () -> refreshes() > 20 ? "" : "not yet");
             long before = browser.heapBytes();
             long refreshes = refreshes();
@@ -256,12 +256,12 @@ class ConsoleTest {
     @Test
     void saysThatThePeerIsOfAnotherVersionNow() {
         browser.open(open.apiPort(), "overview");
-        browser.awaitText("h1", "well");
+        browser.awaitText("h1", "healthy");
         browser.run("const real = fetch; window.fetch = (url, options) => String(url).endsWith('/version')"
                 + " ? Promise.resolve(new Response('{\"version\": \"99.0\"}'))"
                 + " : String(url).includes('/ui/api/') ? Promise.resolve(new Response('{}', {status: 404}))"
                 + " : String(url).endsWith('/components') ? Promise.resolve(new Response('{}')) : real(url, options)");
-        browser.show("system");
+        browser.show("system/components");
         browser.awaitText(".notice", "This peer now runs 99.0");
         browser.control("Load its console").click();
         browser.find(".components .badge");
@@ -295,12 +295,13 @@ class ConsoleTest {
 
     @Test
     void swapsAComponentAndChangesASettingWhileThePeerRuns() throws Exception {
-        browser.open(open.apiPort(), "system");
+        browser.open(open.apiPort(), "system/components");
         browser.control("Use instead of stateless").click();
         browser.control("Swap").click();
         browser.control("Use instead of map").click();
         browser.control("Swap").click();
         browser.control("Use instead of stateless");
+        browser.control("Settings").click();
         browser.find("input[aria-label='Find a setting']").sendKeys("metric_ttl");
         browser.awaitText("[data-key='informer.disk.metric_ttl'] small", "duration, more than 0s · default 30s");
         browser.find("input[aria-label='informer.disk.metric_ttl']")
@@ -363,12 +364,12 @@ class ConsoleTest {
     void tellsThatAPeerIsGoneAndThatItIsBack() {
         TestPeer third = cluster.peer(2);
         browser.open(open.apiPort(), "overview");
-        browser.awaitText("h1", "All 3 peers are well");
+        browser.awaitText("h1", "All 3 peers are healthy");
         third.kill();
-        browser.awaitText("h1", "1 peer of 3 does not answer");
+        browser.awaitText("h1", "1 of 3 peers is unreachable");
         browser.awaitText(".problems", third.name());
         third.startWithoutWaiting();
-        browser.awaitText("h1", "All 3 peers are well");
+        browser.awaitText("h1", "All 3 peers are healthy");
     }
 
     @Test

@@ -82,6 +82,7 @@ public final class Console {
         History history = new History(parts, executors, lane);
         all.addAll(new OverviewRoutes(parts, () -> listening, this::rules, history).routes());
         all.add(new Route("Stuck", "GET", "/ui/api/stuck", new Stuck(parts, executors, workers)::answer));
+        all.add(new Route("Members", "GET", "/ui/api/members", new MembersRoute(parts)::answer));
         all.addAll(new SettingsRoutes(parts, this::rules).routes());
         all.addAll(new Pages(Pages.source(context)).routes());
         this.routes = List.copyOf(all);

@@ -62,12 +62,12 @@ record ConsoleSettings(String gateway, Changes changes) {
                 gateway,
                 switch (changes) {
                     case ANYONE -> "";
-                    case NOBODY -> "settings cannot be changed here: api.webui.change_settings is \"nobody\"";
+                    case NOBODY -> "Settings are read-only, because api.webui.change_settings is \"nobody\".";
                     case USERS ->
                         hasUsers
                                 ? ""
-                                : "settings can be changed here by users only, and the REST API has none: set"
-                                        + " api.restapi.basic_auth_credentials, or api.webui.change_settings to \"anyone\"";
+                                : "Settings are read-only, because the REST API has no users. In service.json, set"
+                                        + " api.restapi.basic_auth_credentials, or set api.webui.change_settings to \"anyone\".";
                 });
     }
 }

@@ -62,6 +62,11 @@ final class SettingsRoutes {
                 out.writeString(key);
             }
             out.writeEndArray();
+            out.writeObjectFieldStart("sections");
+            for (String section : schema.sections()) {
+                out.writeStringField(section, schema.description(section));
+            }
+            out.writeEndObject();
             out.writeObjectFieldStart("schema");
             for (String section : schema.sections()) {
                 for (SettingDescription setting : schema.keys(section)) {
@@ -95,7 +100,7 @@ final class SettingsRoutes {
     private CompletionStage<Void> save(Exchange exchange) throws IOException {
         rules.get().requireChanges();
         Json.texts(exchange);
-        return done(exchange, "written to " + config.get().save());
+        return done(exchange, "Saved to " + config.get().save());
     }
 
     private CompletionStage<Void> swap(Exchange exchange) throws IOException {

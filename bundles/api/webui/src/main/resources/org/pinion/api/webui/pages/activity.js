@@ -16,34 +16,35 @@
 
 import {learnNames} from './cluster.js';
 import {button, h, show} from './dom.js';
-import {eventRow, isNews} from './events.js';
+import {condense, eventRow, isNews} from './events.js';
 import {beforePaint, events, listen} from './live.js';
 
 const KINDS = {
-  all: ['News', isNews],
+  all: ['Highlights', isNews],
   pins: ['Pins', (event) => event.type.startsWith('pin_')],
-  status: ['Every step here', (event) => event.type === 'status_changed'],
-  peers: ['Peers and alerts', (event) => /^(peer_|alert)/.test(event.type)],
+  status: ['Progress', (event) => event.type === 'status_changed'],
+  peers: ['Alerts', (event) => /^(peer_|alert)/.test(event.type)],
 };
 
 export function activity({root, signal}) {
   let kind = 'all';
   let isHeld = false;
   const rows = h('ul', {class: 'events long', 'aria-label': 'Events, the newest first'});
-  const chips = h('div', {class: 'chips', role: 'group', 'aria-label': 'Which events'},
+  const chips = h('div', {class: 'chips', role: 'group', 'aria-label': 'Kind of events'},
       Object.entries(KINDS).map(([name, [label]]) => h('button', {type: 'button', 'data-name': name, onclick: () => {
         kind = name;
         tell();
       }}, label)));
   const hold = button('Pause', {onclick: () => {
     isHeld = !isHeld;
-    hold.querySelector('span').textContent = isHeld ? 'Go on' : 'Pause';
+    hold.querySelector('span').textContent = isHeld ? 'Resume' : 'Pause';
     tell();
   }});
   const tell = () => {
     chips.querySelectorAll('button').forEach((chip) => chip.setAttribute('aria-pressed', chip.dataset.name === kind));
-    const chosen = events.filter(KINDS[kind][1]).slice(0, 200);
-    show(rows, chosen.length ? chosen.map((event) => eventRow(event, true)) : h('li', {class: 'empty'}, 'Nothing yet. Events appear as they happen.'));
+    const matching = events.filter(KINDS[kind][1]);
+    const chosen = (kind === 'status' ? matching : condense(matching)).slice(0, 200);
+    show(rows, chosen.length ? chosen.map((event) => eventRow(event, true)) : h('li', {class: 'empty'}, 'Events appear here as they happen.'));
   };
   show(root, h('div', {class: 'title'}, h('h1', null, 'Activity'), hold), chips, h('section', {class: 'card flush'}, rows));
   const tellSoon = beforePaint(() => isHeld || tell());

@@ -166,7 +166,7 @@ export async function send(path, options) {
       if (error.name === 'AbortError') {
         throw error;
       }
-      throw new ApiError(0, 'The peer does not answer.');
+      throw new ApiError(0, 'The peer is unreachable. Check that it is running.');
     }
     if (response.ok) {
       return response;

@@ -16,39 +16,34 @@
 
 import {h, s} from './dom.js';
 
-/* Drawings are as wide as their card: on a phone fewer units make larger letters. */
-const WIDTH = matchMedia('(max-width: 760px)').matches ? 350 : 560;
+const PHONE = matchMedia('(max-width: 760px)');
 const HEIGHT = 190;
 const EDGE = {left: 58, right: 8, top: 10, bottom: 24};
 
-/** A round number of this size or a little more. */
+/** The smallest round number that is not below the value. */
 function round(value) {
   const power = 10 ** Math.floor(Math.log10(value));
-  return [1, 2, 2.5, 5, 10].map((one) => one * power).find((one) => one >= value * 0.999);
+  return [1, 2, 5, 10].map((one) => one * power).find((one) => one >= value * 0.999);
 }
 
+/** Three to five round values that span a range, at least `minStep` apart. */
+function axis(low, high, minStep) {
+  const step = round(Math.max((high - low) / 3, minStep));
+  const first = Math.floor(low / step);
+  const ticks = Array.from({length: Math.max(1, Math.ceil(high / step) - first) + 1}, (_, index) => (first + index) * step);
+  return {from: ticks[0], to: ticks.at(-1), ticks};
+}
+
+/** Chooses the closest axis whose labels all differ. Only a large figure that hardly changes may leave out 0. */
 function scale(lines, form) {
-  let low = Infinity;
-  let high = -Infinity;
-  for (const value of lines.flatMap((line) => line.values)) {
-    if (value !== null) {
-      low = Math.min(low, value);
-      high = Math.max(high, value);
-    }
-  }
-  if (high === -Infinity || (low === 0 && high === 0)) {
-    return {from: 0, to: 1, step: 1};
-  }
-  // a large figure that hardly changes is shown closely, everything else from 0 on
-  const from = low > 0 && high - low < high * 0.2 && high - low > 0 ? low - (high - low) * 0.5 : Math.min(0, low);
-  const step = round(Math.max((high - from) / 3, Math.abs(high) * 1e-6, 1e-9));
-  const start = Math.floor(from / step) * step;
-  if (start > 0 && form(start) === form(start + step)) {
-    // people could not tell the lines apart
-    const whole = round(high / 3);
-    return {from: 0, to: Math.ceil(high / whole) * whole, step: whole};
-  }
-  return {from: start, to: Math.max(start + step, Math.ceil(high / step) * step), step};
+  const values = lines.flatMap((line) => line.values).filter((value) => value !== null);
+  const low = values.reduce((a, b) => Math.min(a, b), values[0] ?? 0);
+  const high = values.reduce((a, b) => Math.max(a, b), values[0] ?? 0);
+  const minStep = values.every(Number.isInteger) ? 1 : 0.01;
+  const [bottom, top] = [Math.min(0, low), Math.max(0, high)];
+  const isSteady = low > 0 && high > low && high - low < high * 0.2;
+  return [isSteady && axis(low - (high - low) / 2, high, minStep), axis(bottom, top, minStep)]
+      .find((one) => one && new Set(one.ticks.map(form)).size === one.ticks.length) ?? axis(bottom, top, 1);
 }
 
 function path(values, x, y) {
@@ -77,19 +72,21 @@ function clock(seconds, isLong) {
  * @param form makes text of a value
  */
 export function chart(title, lines, time, form) {
+  // A chart is as wide as its card, so on a phone fewer units make larger letters.
+  const width = PHONE.matches ? 350 : 560;
   const range = scale(lines, form);
   const length = Math.max(...lines.map((line) => line.values.length));
   const first = Math.max(0, Math.min(...lines.map((line) => line.values.findIndex((value) => value !== null)).filter((index) => index >= 0), length - 30));
-  const x = (index) => EDGE.left + ((index - first) / Math.max(1, length - 1 - first)) * (WIDTH - EDGE.left - EDGE.right);
+  const x = (index) => EDGE.left + ((index - first) / Math.max(1, length - 1 - first)) * (width - EDGE.left - EDGE.right);
   const y = (value) => HEIGHT - EDGE.bottom - ((value - range.from) / (range.to - range.from)) * (HEIGHT - EDGE.top - EDGE.bottom);
   const at = (index) => time.end - (length - 1 - index) * time.step;
   const isLong = (length - first) * time.step > 86_400;
   const grid = [];
-  for (let value = range.from; value <= range.to + range.step / 2; value += range.step) {
-    grid.push(s('path', {class: 'grid', d: `M${EDGE.left} ${y(value)}H${WIDTH - EDGE.right}`}),
+  for (const value of range.ticks) {
+    grid.push(s('path', {class: 'grid', d: `M${EDGE.left} ${y(value)}H${width - EDGE.right}`}),
         s('text', {class: 'tick', x: EDGE.left - 8, y: y(value) + 4, 'text-anchor': 'end'}, form(value)));
   }
-  const parts = isLong && WIDTH < 400 ? 2 : 3;
+  const parts = isLong && width < 400 ? 2 : 3;
   for (let part = 0; part <= parts; part++) {
     const index = Math.round(first + ((length - 1 - first) * part) / parts);
     grid.push(s('text', {class: 'tick', x: x(index), y: HEIGHT - 5, 'text-anchor': part === 0 ? 'start' : part === parts ? 'end' : 'middle'}, clock(at(index), isLong)));
@@ -108,12 +105,12 @@ export function chart(title, lines, time, form) {
     when.textContent = index === length - 1 ? 'now' : clock(at(index), isLong);
   };
   tell(length - 1);
-  const drawing = s('svg', {class: 'chart', viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'img', 'aria-label': `${title}: ${lines.map((line, number) => `${line.name} ${values[number].textContent}`).join(', ')}`},
+  const drawing = s('svg', {class: 'chart', viewBox: `0 0 ${width} ${HEIGHT}`, role: 'img', 'aria-label': `${title}: ${lines.map((line, number) => `${line.name} ${values[number].textContent}`).join(', ')}`},
       grid, area && !area.slice(1).includes('M') && s('path', {class: 'area', 'data-colour': lines[0].colour, d: `${area}V${y(range.from)}H${x(lines[0].values.findIndex((value) => value !== null))}Z`}), drawn, cursor);
   drawing.addEventListener('pointermove', (event) => {
     const box = drawing.getBoundingClientRect();
-    const along = ((event.clientX - box.left) / box.width) * WIDTH;
-    const part = (along - EDGE.left) / (WIDTH - EDGE.left - EDGE.right);
+    const along = ((event.clientX - box.left) / box.width) * width;
+    const part = (along - EDGE.left) / (width - EDGE.left - EDGE.right);
     const index = Math.round(first + Math.min(1, Math.max(0, part)) * (length - 1 - first));
     cursor.setAttribute('d', `M${x(index)} ${EDGE.top}V${HEIGHT - EDGE.bottom}`);
     tell(index);

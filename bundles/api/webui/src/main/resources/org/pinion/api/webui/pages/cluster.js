@@ -12,35 +12,37 @@
  * limitations under the License.
  */
 
-/* What all views know of the cluster's peers, and how views ask again. */
+/* The members of the cluster with their names and colours, and the polling that all views share. */
 
 import {ApiError, get, strange} from './api.js';
 import {list} from './lists.js';
 import {h} from './dom.js';
-import {moment, short} from './text.js';
+import {peerNames, short} from './text.js';
 
-const KEPT = 'pinion.names';
-const MOST_KEPT = 500;
+/**
+ * A line of GET /peers, or a stand-in with an error for a member that the list omits.
+ * @typedef {object} Member
+ * @property {string} id
+ * @property {string} error why it is unreachable; empty if it answered
+ * @property {boolean} isSelf
+ * @property {boolean} isLeader whether it is the Raft leader
+ * @property {boolean} hasLeft whether it was drained or retired and then stopped, which is no fault
+ * @property {import('./peer-states.js').PeerState} [repair] missing if the repair bundle is not running
+ * @property {string} [version]
+ * @property {string[]} [addresses]
+ * @property {string[]} [problems] each as "code: text"
+ * @property {{error: string, addresses: string[]}} [ipfs]
+ */
 
-/* Names outlive the page: of a peer that is gone the cluster knows nothing but its id. */
-const names = new Map(kept());
+const SILENT = 'its pings have stopped';
 const order = [];
-let isFresh = false;
 
-function kept() {
-  try {
-    return JSON.parse(localStorage.getItem(KEPT)).filter(([id, name]) => id && name);
-  } catch {
-    return []; // nothing, or what a console of another version wrote
-  }
-}
-
-/** The name of a peer, or both ends of its id. */
+/** The name of a peer, or both ends of its ID. */
 export function nameOf(id) {
-  return names.get(id) || short(id);
+  return peerNames.get(id) || short(id);
 }
 
-/** Number of a peer's colour, the same in all views as long as the page is open. */
+/** The number of a peer's colour, which is the same in all views while the page is open. */
 export function colour(id) {
   if (!order.includes(id)) {
     order.push(id);
@@ -49,52 +51,62 @@ export function colour(id) {
 }
 
 function remember(id, name) {
-  colour(id);
-  if (name) {
-    names.delete(id);
-    names.set(id, name);
+  if (name && name !== id) {
+    peerNames.set(id, name);
   }
 }
 
-/** Peers that were there and are not heard of any more; the cluster does not count them as members. */
-function gone(alerts, all) {
-  const there = new Set(all.map((peer) => peer.id));
-  const last = new Map(alerts.filter((alert) => alert.name === 'ping' && !there.has(alert.peer)).reverse().map((alert) => [alert.peer, alert.triggered_at]));
-  return [...last].map(([id, since]) => ({id, peername: names.get(id) ?? '', error: `nothing was heard of it since ${moment(since)}`, isGone: true}));
-}
-
-/** All members, this peer first, the others by name, and those that were lately. */
-export async function members(signal) {
-  const [self, all, alerts] = await Promise.all([get('id', null, signal), list('peers', null, signal), get('health/alerts', null, signal).catch(() => [])]);
-  all.push(...gone(alerts ?? [], all));
-  all.sort((a, b) => (b.id === self.id) - (a.id === self.id) || (a.peername || a.id).localeCompare(b.peername || b.id));
-  all.forEach((peer) => remember(peer.id, peer.peername));
-  localStorage.setItem(KEPT, JSON.stringify([...names].slice(-MOST_KEPT)));
-  isFresh = true;
-  return all.map((peer) => ({...peer, isSelf: peer.id === self.id}));
-}
-
-/** Learns the peers' names when no view has asked for them yet. */
+/** Learns the names of the members, including stopped ones. The peer asks no other peer for this. */
 export async function learnNames(signal) {
-  if (!isFresh) {
-    await members(signal);
+  const known = await get('ui/api/members', null, signal);
+  for (const member of known.members) {
+    remember(member.id, member.name);
+    colour(member.id);
   }
+  return known;
 }
 
 /**
- * Does something now and again, as long as the view is open and people look at it.
+ * All members, this peer first and the others by name. Under CRDT, GET /peers omits a peer whose pings have stopped; this
+ * peer remembers it until its own restart, and the repair bundle beyond that.
+ * @param {AbortSignal} signal
+ * @returns {Promise<Member[]>}
+ */
+export async function members(signal) {
+  const [self, known, listed, states] = await Promise.all([
+    get('id', null, signal), learnNames(signal), list('peers', null, signal), list('repair/peers', null, signal).catch(() => []),
+  ]);
+  states.forEach((state) => remember(state.peer, state.name));
+  listed.forEach((peer) => remember(peer.id, peer.peername));
+  const ids = new Set([...listed.map((peer) => peer.id), ...known.members.map((peer) => peer.id), ...states.map((state) => state.peer)]);
+  return [...ids].map((id) => {
+    const peer = listed.find((one) => one.id === id);
+    const repair = states.find((state) => state.peer === id);
+    const hasLeft = !peer && Boolean(repair) && repair.state !== 'active';
+    return {...peer ?? {id, error: SILENT}, repair, hasLeft, isSelf: id === self.id, isLeader: id === known.leader};
+  }).sort((a, b) => b.isSelf - a.isSelf || nameOf(a.id).localeCompare(nameOf(b.id)));
+}
+
+/**
+ * Runs a task now and then periodically, while the view is open and the page is visible. Runs never overlap, so an old
+ * response cannot replace a newer one.
  *
- * @param task gets whether it is the first time; what it throws is shown in {@code problem} until it works again
+ * @param task gets whether this is the first run; its error is shown in `problem` until it succeeds again
+ * @returns a function that runs the task ahead of schedule
  */
 export function every(signal, seconds, task, problem) {
   let timer;
   let first = true;
+  let running = false;
+  let again = false;
   const run = async () => {
     clearTimeout(timer);
-    if (signal.aborted) {
+    again = running;
+    if (signal.aborted || running) {
       return;
     }
     if (!document.hidden) {
+      running = true;
       try {
         await task(first);
         first = false;
@@ -105,12 +117,13 @@ export function every(signal, seconds, task, problem) {
         }
         const isAnswer = error instanceof ApiError;
         isAnswer || strange();
-        problem?.replaceChildren(h('p', {class: 'failure', role: 'alert'}, isAnswer ? error.message : `The peer's answer is not one that this page understands: ${error.message}`));
+        problem?.replaceChildren(h('p', {class: 'failure', role: 'alert'}, isAnswer ? error.message : `This page cannot read the peer's response: ${error.message}`));
+      } finally {
+        running = false;
       }
     }
-    clearTimeout(timer);
     if (!signal.aborted) {
-      timer = setTimeout(run, seconds * 1000);
+      timer = setTimeout(run, again ? 0 : seconds * 1000);
     }
   };
   document.addEventListener('visibilitychange', () => !document.hidden && run(), {signal});

@@ -112,11 +112,14 @@ let toasts;
 /** Says something for a moment, to those who listen too. */
 export function say(text, kind) {
   if (!toasts) {
-    toasts = h('div', {class: 'toasts', role: 'status', 'aria-live': 'polite'});
+    toasts = h('div', {class: 'toasts', popover: 'manual', role: 'status', 'aria-live': 'polite'});
     document.body.append(toasts);
   }
   const toast = h('div', {class: `toast ${kind ?? ''}`}, icon(kind === 'bad' ? 'warning' : 'check'), h('span', null, text));
   toasts.append(toast);
+  // Showing it again lifts it above a dialog that has opened since.
+  toasts.togglePopover(false);
+  toasts.togglePopover(true);
   while (toasts.childElementCount > 3) {
     toasts.firstElementChild.remove();
   }

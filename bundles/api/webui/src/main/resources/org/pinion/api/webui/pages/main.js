@@ -51,7 +51,7 @@ function dark() {
   return chosen ? chosen === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
 }
 
-const theme = button('Dark or light', {only: true, kind: 'quiet', icon: 'moon', onclick: () => {
+const theme = button('Switch between dark and light', {only: true, kind: 'quiet', icon: 'moon', onclick: () => {
   const next = dark() ? 'light' : 'dark';
   localStorage.setItem(THEME, next);
   paint(next);
@@ -87,7 +87,7 @@ function frame() {
           notice, main));
   watch((now) => {
     state.dataset.state = now;
-    state.textContent = {live: 'Live', connecting: 'Connecting', away: 'Peer does not answer'}[now];
+    state.textContent = {live: 'Live', connecting: 'Connecting', away: 'Peer is unreachable'}[now];
   });
 }
 
@@ -128,7 +128,7 @@ function go() {
   document.title = `${TITLES[current]} · Pinion`;
   const root = h('div', {class: `view ${current}`});
   const asked = new URLSearchParams(query);
-  search.value = asked.get('find') ?? '';
+  search.value = (current === 'pins' && asked.get('find')) || '';
   show(main, root);
   scrollTo(0, 0);
   view({root, signal: open.signal, rest: rest.map(decodeURIComponent), query: asked});
@@ -156,7 +156,7 @@ function ask(ended) {
     }},
     h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 44, height: 44}),
     h('h1', null, ended ? 'Your session has ended' : 'Sign in to this cluster'),
-    h('p', {class: 'quiet'}, 'Name and password are those of the REST API.'),
+    h('p', {class: 'quiet'}, 'Use the credentials of the REST API.'),
     h('label', null, 'Name', h('input', {name: 'name', required: true, autocomplete: 'username', autofocus: true, value: user() ?? ''})),
     h('label', null, 'Password', h('input', {name: 'password', type: 'password', required: true, autocomplete: 'current-password'})),
     wrong, submit);

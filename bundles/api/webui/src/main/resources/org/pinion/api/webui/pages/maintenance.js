@@ -16,6 +16,7 @@
 
 import {failedTab, scrubTab, trashTab} from './content-panels.js';
 import {h, show} from './dom.js';
+import {tabs} from './panel.js';
 import {placementTab, repairTab} from './repair-panels.js';
 import {storageTab} from './storage-panels.js';
 
@@ -34,10 +35,6 @@ export function maintenance({root, signal, rest}) {
   const current = TABS.has(rest[0]) ? rest[0] : 'repair';
   show(root,
       h('div', {class: 'title'}, h('h1', null, 'Maintenance')),
-      h('div', {class: 'chips', role: 'group', 'aria-label': 'Tabs'}, [...TABS].map(([name, [title]]) => h('button', {
-        type: 'button', 'aria-pressed': String(name === current), onclick: () => {
-          location.hash = `#/maintenance/${name}`;
-        },
-      }, title))),
+      tabs('maintenance', [...TABS].map(([name, [title]]) => [name, title]), current),
       TABS.get(current)[1](signal));
 }

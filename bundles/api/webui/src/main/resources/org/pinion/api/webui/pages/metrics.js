@@ -27,7 +27,7 @@ function number(value) {
 }
 
 const KNOWN = {
-  freespace: ['Free space', bytes], pinqueue: ['Pins that wait, by peer', number], numpin: ['Pins, by peer', number],
+  freespace: ['Free space', bytes], pinqueue: ['Queued pins', number], numpin: ['Pins on each peer', number],
 };
 
 function charts(history) {
@@ -52,16 +52,16 @@ export function metrics({root, signal, query}) {
   const problem = h('div');
   const all = h('div', {class: 'figures'});
   show(root, h('div', {class: 'title'}, h('h1', null, 'Metrics'),
-      h('div', {class: 'chips', role: 'group', 'aria-label': 'How far back'}, Object.entries(WINDOWS).map(([name, label]) =>
+      h('div', {class: 'chips', role: 'group', 'aria-label': 'Period'}, Object.entries(WINDOWS).map(([name, label]) =>
         h('button', {type: 'button', 'aria-pressed': String(name === window), onclick: () => {
           location.hash = `#/metrics?window=${name}`;
         }}, label)))), problem, all);
   every(signal, 10, async () => {
-    await learnNames(signal).catch(() => {});
+    await learnNames(signal);
     const history = await get('ui/api/history', {window}, signal);
     if (!all.matches(':hover')) {
       const found = charts(history);
-      show(all, found.length ? found : h('p', {class: 'empty'}, 'The first figures come within 10 s.'));
+      show(all, found.length ? found : h('p', {class: 'empty'}, 'The first measurements arrive within 10 s.'));
     }
   }, problem);
 }

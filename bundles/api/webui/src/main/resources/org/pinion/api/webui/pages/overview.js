@@ -12,15 +12,17 @@
  * limitations under the License.
  */
 
-/* The first view: is all well, who is connected, what happens. */
+/* The first page: the health of the cluster, its key figures, its connections and the latest events. */
 
-import {get} from './api.js';
+import {address, get} from './api.js';
 import {rate, spark} from './chart.js';
-import {every, members, nameOf} from './cluster.js';
-import {h, icon, show} from './dom.js';
-import {eventRow, isNews, problemRow} from './events.js';
+import {every, members} from './cluster.js';
+import {h, show} from './dom.js';
+import {condense, eventRow, isNews} from './events.js';
 import {drawGraph} from './graph.js';
 import {beforePaint, events, listen} from './live.js';
+import {problemRow, reportsOf, withFailedPins} from './problems.js';
+import {redraw} from './redraw.js';
 import {bytes, count, plural} from './text.js';
 
 const SHOWN_EVENTS = 6;
@@ -31,131 +33,124 @@ function fact(label, href) {
   return {value, line, element: h('a', {class: 'fact', href}, h('span', {class: 'label'}, label), value, line)};
 }
 
-/** What was measured lately; a peer that is gone has nothing. */
+/** The latest measurement; a stopped peer has none. */
 function last(series) {
   return series.values.slice(-3).filter((value) => value !== null).at(-1);
-}
-
-/** What keeps a cluster from being well, in the words of those who know. */
-function problemsOf(peers, ready, known, stuck) {
-  const rows = [];
-  const failed = stuck?.pins ?? [];
-  const away = new Set(known.filter((problem) => problem.code === 'peer-away').map((problem) => problem.peer));
-  peers.filter((peer) => peer.error && !away.has(peer.id)).forEach((peer) => rows.push(problemRow(nameOf(peer.id), peer.isGone ? peer.error : `does not answer: ${peer.error}`)));
-  (ready?.missing ?? []).forEach((text) => rows.push(problemRow('This peer is not ready', text)));
-  known.filter((problem) => problem.code !== 'pins-failed' || failed.length === 0)
-      .forEach((problem) => rows.push(problemRow(nameOf(problem.peer), problem.text, problem.since)));
-  if (failed.length > 0) {
-    const number = stuck.more ? 'Many pins' : plural(failed.length, 'pin');
-    rows.push(h('li', {class: 'problem'}, icon('warning'), h('div', null, h('b', null, `${number} could not be fetched yet`), h('p', null, h('a', {href: failed.length === 1 ? `#/pins/${failed[0].cid}` : '#/pins?status=error,pinning,queued'}, 'See where and why')))));
-  }
-  return rows;
 }
 
 function headline(peers, problems) {
   const away = peers.filter((peer) => peer.error).length;
   if (away > 0) {
-    return ['bad', `${plural(away, 'peer')} of ${peers.length} ${away === 1 ? 'does' : 'do'} not answer`];
+    return ['bad', `${away} of ${peers.length} peers ${away === 1 ? 'is' : 'are'} unreachable`];
   }
-  if (problems > 0) {
-    return ['warn', `${plural(problems, 'thing')} ${problems === 1 ? 'needs' : 'need'} attention`];
+  if (problems.length > 0) {
+    return [problems.some((problem) => problem.severe) ? 'bad' : 'warn', `${plural(problems.length, 'problem')} ${problems.length === 1 ? 'needs' : 'need'} attention`];
   }
-  return ['good', peers.length === 1 ? 'This peer is well' : peers.length === 2 ? 'Both peers are well' : `All ${peers.length} peers are well`];
+  return ['good', peers.length === 1 ? 'This peer is healthy' : peers.length === 2 ? 'Both peers are healthy' : `All ${peers.length} peers are healthy`];
 }
 
-/** Whether the peer is ready; the answer is the same document when it is not. */
-async function readiness(signal) {
-  const response = await fetch(new URL('../health/ready', import.meta.url), {credentials: 'omit', signal});
-  return response.json().catch(() => null);
+/** What keeps this peer from being ready. Status 503 comes with the same document as 200. */
+async function missingForReadiness(signal) {
+  const response = await fetch(address('health/ready'), {credentials: 'omit', signal}).catch(() => null);
+  return (await response?.json().catch(() => null))?.missing ?? [];
+}
+
+function showHistory(facts, history) {
+  const find = (name) => history.series.find((one) => one.name === name && !one.peer);
+  const free = history.series.filter((one) => one.name === 'freespace');
+  const spaces = free.map(last).filter((value) => value !== undefined);
+  facts.free.value.textContent = spaces.length ? bytes(spaces.reduce((sum, value) => sum + value, 0)) : '–';
+  show(facts.pins.line, spark(find('pins')?.values ?? [], 0));
+  show(facts.queued.line, spark(find('queued')?.values ?? [], 3));
+  if (free.length > 0) {
+    show(facts.free.line, spark(free[0].values.map((_, index) => free.every((one) => one.values[index] === null) ? null
+      : free.reduce((sum, one) => sum + (one.values[index] ?? 0), 0)), 1));
+  }
+  const received = find('received');
+  const sent = find('sent');
+  if (received && sent) {
+    const both = rate(received.values.map((value, index) => value === null ? null : value + sent.values[index]), history.step);
+    facts.traffic.value.textContent = `${bytes(both.filter((value) => value !== null).at(-1) ?? 0)}/s`;
+    show(facts.traffic.line, spark(both, 4));
+  }
 }
 
 export function overview({root, signal}) {
-  const title = h('h1', {class: 'headline'}, ' ');
+  const title = h('h1', {class: 'headline'}, 'Checking the cluster…');
   const trouble = h('div');
   const facts = {
-    pins: fact('Pins', '#/pins'), queued: fact('In the queue here', '#/pins?status=queued'),
-    free: fact('Free space, all peers', '#/metrics'), traffic: fact('Cluster traffic here', '#/metrics'),
+    pins: fact('Pins', '#/pins'), queued: fact('Queued on this peer', '#/pins?status=queued'),
+    free: fact('Free space', '#/maintenance/storage'), traffic: fact('Cluster traffic', '#/metrics'),
   };
   const map = h('div', {class: 'map'});
   const links = h('p', {class: 'quiet'});
-  const attention = h('ul', {class: 'problems'});
+  const problemList = h('ul', {class: 'problems'});
+  const attention = h('section', {class: 'card attention', hidden: true}, h('header', null, h('h2', null, 'Needs attention')), problemList);
   const feed = h('ul', {class: 'events'});
   show(root,
-      h('div', {class: 'hero'}, title, trouble),
+      h('div', {class: 'hero', 'aria-live': 'polite'}, title, trouble),
       h('div', {class: 'facts'}, Object.values(facts).map((one) => one.element)),
-      h('div', {class: 'halves'},
-          h('section', {class: 'card tall'}, h('header', null, h('h2', null, 'Connections'), links), map),
-          h('div', {class: 'stack'},
-              h('section', {class: 'card', 'aria-live': 'polite'}, h('header', null, h('h2', null, 'Needs attention')), attention),
-              h('section', {class: 'card'}, h('header', null, h('h2', null, 'Latest'), h('a', {href: '#/activity'}, 'All activity')), feed))));
+      h('div', {class: 'dashboard'}, attention,
+          h('section', {class: 'card connections'}, h('header', null, h('h2', null, 'Connections'), links), map),
+          h('section', {class: 'card latest'}, h('header', null, h('h2', null, 'Recent activity'), h('a', {href: '#/activity'}, 'Show all')), feed)));
 
-  const tellEvents = () => show(feed, events.length === 0 ? h('li', {class: 'empty'}, 'Nothing yet. Events appear as they happen.')
-    : events.filter(isNews).slice(0, SHOWN_EVENTS).map((event) => eventRow(event)));
+  const showEvents = () => {
+    const news = condense(events.filter(isNews)).slice(0, SHOWN_EVENTS);
+    redraw(feed, news.length === 0 ? h('li', {class: 'empty'}, 'Events appear here as they happen.') : news.map((event) => eventRow(event)));
+  };
 
   every(signal, 5, async () => {
-    const now = await get('ui/api/overview', null, signal);
+    const now = await get('ui/api/overview', null, signal).catch((error) => {
+      if (error.status === 0) {
+        title.dataset.kind = 'bad';
+        title.textContent = 'This peer is unreachable';
+      }
+      throw error;
+    });
     facts.pins.value.textContent = now.pins === undefined ? '–' : count(now.pins);
     facts.queued.value.textContent = now.queued === undefined ? '–' : count(now.queued);
   }, trouble);
 
-  every(signal, 10, async () => {
-    const history = await get('ui/api/history', {window: '1h'}, signal);
-    const find = (name) => history.series.find((one) => one.name === name && !one.peer);
-    const free = history.series.filter((one) => one.name === 'freespace');
-    const spaces = free.map(last).filter((value) => value !== undefined);
-    facts.free.value.textContent = spaces.length ? bytes(spaces.reduce((sum, value) => sum + value, 0)) : '–';
-    show(facts.pins.line, spark(find('pins')?.values ?? [], 0));
-    show(facts.queued.line, spark(find('queued')?.values ?? [], 3));
-    if (free.length > 0) {
-      show(facts.free.line, spark(free[0].values.map((_, index) => free.every((one) => one.values[index] === null) ? null
-        : free.reduce((sum, one) => sum + (one.values[index] ?? 0), 0)), 1));
-    }
-    const received = find('received');
-    const sent = find('sent');
-    if (received && sent) {
-      const both = rate(received.values.map((value, index) => value === null ? null : value + sent.values[index]), history.step);
-      facts.traffic.value.textContent = `${bytes(both.filter((value) => value !== null).at(-1) ?? 0)}/s`;
-      show(facts.traffic.line, spark(both, 4));
-    }
-  });
+  every(signal, 10, async () => showHistory(facts, await get('ui/api/history', {window: '1h'}, signal)));
 
-  const seen = {peers: [], ready: null, known: [], stuck: null};
-  const tell = () => {
-    const problems = problemsOf(seen.peers, seen.ready, seen.known, seen.stuck);
-    const [mood, words] = headline(seen.peers, problems.length);
-    title.dataset.kind = mood;
-    title.textContent = words;
-    show(attention, problems.length ? problems : h('li', {class: 'fine'}, icon('check'), 'Nothing. Every peer answers and every pin is where it should be.'));
+  const seen = {peers: [], reports: [], failed: null};
+  const showHealth = () => {
+    const problems = withFailedPins(seen.reports, seen.failed);
+    [title.dataset.kind, title.textContent] = headline(seen.peers, problems);
+    attention.hidden = problems.length === 0;
+    redraw(problemList, problems.map(problemRow));
   };
 
   const refresh = every(signal, 15, async () => {
-    const [all, ready, known, graph] = await Promise.all([members(signal), readiness(signal), get('health/cluster', null, signal), get('health/graph', null, signal)]);
-    Object.assign(seen, {peers: all, ready, known: known.problems});
-    tell();
-    tellEvents();
-    const {drawing, missing} = drawGraph(graph, new Set(all.filter((peer) => peer.error).map((peer) => peer.id)));
+    const [all, missing, health] = await Promise.all([members(signal), missingForReadiness(signal), get('health/cluster', null, signal)]);
+    seen.peers = all.filter((peer) => !peer.hasLeft);
+    const self = all[0].id;
+    seen.reports = [...reportsOf(all, health.problems), ...missing.map((text) => ({peer: self, code: 'not-ready', text}))];
+    showHealth();
+    showEvents();
+    const {drawing, summary} = drawGraph(await get('health/graph', null, signal), all);
     show(map, drawing);
-    links.textContent = all.length < 2 ? '' : missing.length === 0 ? 'Each peer is connected to each' : `${plural(missing.length, 'connection')} missing`;
+    links.textContent = summary;
   }, trouble);
 
-  // the peers look through all of their pins for it: nothing waits for that
+  // This scans the pins of all peers, so nothing else waits for it.
   every(signal, 15, async () => {
-    seen.stuck = await get('ui/api/stuck', null, signal);
-    seen.peers.length && tell();
+    seen.failed = await get('ui/api/stuck', null, signal);
+    seen.peers.length && showHealth();
   });
 
   let soon;
-  const tellSoon = beforePaint(tellEvents);
+  const showEventsSoon = beforePaint(showEvents);
   listen(signal, (event, old) => {
-    tellSoon();
-    if (event.type === 'pin_removed' && seen.stuck) {
-      // the peers look again only after a while
-      seen.stuck.pins = seen.stuck.pins.filter((pin) => pin.cid !== event.pin.cid);
+    showEventsSoon();
+    if (event.type === 'pin_removed' && seen.failed) {
+      // The next scan may be a minute away.
+      seen.failed.pins = seen.failed.pins.filter((pin) => pin.cid !== event.pin.cid);
     }
     if (!old && /^(peer_|alert)/.test(event.type)) {
       clearTimeout(soon);
       soon = setTimeout(refresh, 700);
     }
   });
-  tellEvents();
+  showEvents();
 }

@@ -15,16 +15,43 @@
 /* The building blocks of the Maintenance view: cards that refresh themselves, tables, and buttons that call an endpoint. */
 
 import {ApiError} from './api.js';
-import {every} from './cluster.js';
-import {button, confirm, h, say, show} from './dom.js';
+import {every, learnNames} from './cluster.js';
+import {button, confirm, h, say} from './dom.js';
 import {eachItem} from './lists.js';
-import {short} from './text.js';
+import {redraw} from './redraw.js';
+import {sentence, short} from './text.js';
 
 const REFRESH_SECONDS = 5;
 
 /** @typedef {Node | string | number | false | null | undefined} Child */
-/** @typedef {{method: string, path: string, query?: Record<string, unknown>, warning?: string, done?: string}} Call */
-/** @typedef {(label: string, call: Call) => HTMLElement} Action makes a button that refreshes its card after the call */
+/**
+ * @typedef {object} Call
+ * @property {string} method
+ * @property {string} path
+ * @property {Record<string, unknown>} [query]
+ * @property {string} [warning] asks for confirmation with this text
+ * @property {string} [subject] the peer or pin that the confirmation names
+ * @property {string} [done] reports success; by default the last message of the response does
+ * @property {(items: object[]) => string[]} [failedPeers] the names of the peers on which the response says that the call failed
+ */
+/** @typedef {(label: string, call: Call) => HTMLElement} Action makes a button that calls an endpoint */
+
+/**
+ * @param {() => void} refresh runs after each call
+ * @returns {Action}
+ */
+export function actionButtons(refresh) {
+  return (label, call) => button(label, {kind: 'small', onclick: async (event) => {
+    const control = event.currentTarget;
+    if (call.warning && !await confirm(`${label}${call.subject ? ` ${call.subject}` : ''}?`, call.warning, label)) {
+      return;
+    }
+    control.disabled = true;
+    await run(label, call);
+    control.disabled = false;
+    refresh();
+  }});
+}
 
 /**
  * A card that draws itself again every few seconds.
@@ -35,26 +62,11 @@ const REFRESH_SECONDS = 5;
  */
 export function panel(title, signal, draw) {
   const problem = h('div');
-  const body = h('div', {class: 'panel-body'});
-  let drawn = '';
-  /** @type {Action} */
-  const action = (label, call) => button(label, {kind: 'small', onclick: async (event) => {
-    const control = event.currentTarget;
-    if (call.warning && !await confirm(`${label}?`, call.warning, label)) {
-      return;
-    }
-    control.disabled = true;
-    await run(call, signal);
-    control.disabled = false;
-    refresh();
-  }});
-  const refresh = every(signal, REFRESH_SECONDS, async () => {
-    const next = h('div', null, await draw(action).catch(unlessAbsent));
-    // Replacing unchanged content would take the focus from a button.
-    if (next.innerHTML !== drawn) {
-      drawn = next.innerHTML;
-      show(body, [...next.childNodes]);
-    }
+  const body = h('div', {class: 'panel-body'}, h('p', {class: 'quiet'}, 'Loading…'));
+  const action = actionButtons(() => refresh());
+  const refresh = every(signal, REFRESH_SECONDS, async (first) => {
+    first && await learnNames(signal);
+    redraw(body, await draw(action).catch(unlessAbsent));
   }, problem);
   return h('section', {class: 'card panel', 'aria-label': title}, h('header', null, h('h2', null, title)), problem, body);
 }
@@ -65,25 +77,29 @@ export function panel(title, signal, draw) {
  */
 function unlessAbsent(error) {
   if (error instanceof ApiError && error.status === 404) {
-    return [note('The bundle for this is not running on this peer.')];
+    return [note('The bundle that provides this is not running on this peer.')];
   }
   throw error;
 }
 
 /**
- * Calls an endpoint and shows its last message, or its error.
+ * Calls an endpoint and reports the result. Leaving the view does not abort the call, which would stop it halfway.
+ * @param {string} label
  * @param {Call} call
- * @param {AbortSignal} signal
  */
-async function run({method, path, query, done}, signal) {
-  let message = 'Done';
+async function run(label, {method, path, query, done, failedPeers}) {
+  const items = [];
   try {
-    await eachItem(path, query, signal, (item) => {
-      message = item.message ?? message;
-    }, method);
-    say(done ?? message);
+    await eachItem(path, query, undefined, (item) => items.push(item), method);
+    const failed = failedPeers?.(items) ?? [];
+    if (failed.length > 0) {
+      say(`“${label}” failed on ${failed.join(', ')}. The other peers are not affected.`, 'bad');
+    } else {
+      say(done ?? sentence(items.at(-1)?.message ?? 'done'));
+    }
   } catch (error) {
-    signal.aborted || say(error.message, 'bad');
+    // The console has no equivalent of the command's flag.
+    say(sentence(error.message.replace(/; --force .*/, '')), 'bad');
   }
 }
 
@@ -92,14 +108,15 @@ async function run({method, path, query, done}, signal) {
  * @template T
  * @param {T[]} rows
  * @param {Record<string, (row: T) => Child | Child[]>} columns by heading
- * @param {string} empty what to say if there are no rows
+ * @param {Child | Child[]} empty what to say if there are no rows
  * @returns {HTMLElement}
  */
 export function table(rows, columns, empty) {
   const all = Object.entries(columns);
   return rows.length === 0 ? h('p', {class: 'empty'}, empty) : h('table', null,
       h('thead', null, h('tr', null, all.map(([title]) => h('th', {scope: 'col'}, title)))),
-      h('tbody', null, rows.map((row) => h('tr', null, all.map(([title, cell]) => h('td', {'data-title': title}, h('div', null, cell(row))))))));
+      h('tbody', null, rows.map((row) => h('tr', {'data-key': row.cid ?? row.peer?.id ?? row.peer},
+          all.map(([title, cell]) => h('td', {'data-title': title}, h('div', null, cell(row))))))));
 }
 
 /**
@@ -116,7 +133,24 @@ export function badge(state, kinds) {
  * @returns {HTMLElement | false}
  */
 export function note(text) {
-  return Boolean(text) && h('p', {class: 'quiet'}, text);
+  return Boolean(text) && h('p', {class: 'quiet'}, sentence(text));
+}
+
+/**
+ * Hides a technical message until the user asks for it.
+ * @param {string | undefined} text
+ * @returns {HTMLElement | false}
+ */
+export function details(text) {
+  return Boolean(text) && h('details', null, h('summary', null, 'Details'), note(text));
+}
+
+/**
+ * @param {{fill_percent: number, available: number}} usage a line of GET /usage
+ * @returns {string | undefined} the colour of a storage meter; none while there is enough free space
+ */
+export function fillKind({fill_percent: percent, available}) {
+  return available === 0 || percent >= 95 ? 'bad' : percent >= 80 ? 'warn' : undefined;
 }
 
 /**
@@ -125,6 +159,21 @@ export function note(text) {
  */
 export function actions(...children) {
   return h('div', {class: 'actions'}, children);
+}
+
+/**
+ * Links to the tabs of a view, which is shown at `#/VIEW/TAB`.
+ * @param {string} view
+ * @param {[string, string][]} titles by the name of each tab
+ * @param {string} current
+ * @returns {HTMLElement}
+ */
+export function tabs(view, titles, current) {
+  return h('div', {class: 'chips tabs', role: 'group', 'aria-label': 'Tabs'}, titles.map(([name, title]) => h('button', {
+    type: 'button', 'aria-pressed': String(name === current), onclick: () => {
+      location.hash = `#/${view}/${name}`;
+    },
+  }, title)));
 }
 
 /**
@@ -138,8 +187,9 @@ export function pinLink({cid, name}) {
 /**
  * @param {number} percent
  * @param {string} label for screen readers
+ * @param {string} [kind] warn or bad
  * @returns {HTMLElement}
  */
-export function meter(percent, label) {
-  return h('span', {class: 'fill'}, h('progress', {max: 100, value: percent, 'aria-label': label}), `${Math.round(percent)}%`);
+export function meter(percent, label, kind) {
+  return h('span', {class: 'fill', 'data-kind': kind}, h('progress', {max: 100, value: percent, 'aria-label': label}), `${Math.round(percent)}%`);
 }

@@ -12,84 +12,113 @@
  * limitations under the License.
  */
 
-/* All members: how they are, what they hold, and who is connected to whom. */
+/* All members with their health, storage and role, and the connections between them. */
 
 import {get} from './api.js';
 import {colour, every, members, nameOf} from './cluster.js';
 import {button, copy, h, show} from './dom.js';
-import {problemRow} from './events.js';
 import {drawGraph} from './graph.js';
+import {openInvitation} from './invite.js';
+import {list} from './lists.js';
 import {listen} from './live.js';
-import {ago, bytes, plural, short} from './text.js';
+import {actionButtons, fillKind} from './panel.js';
+import {stateActions, stateProgress} from './peer-states.js';
+import {problemRow, problemsOf, reportsOf} from './problems.js';
+import {redraw} from './redraw.js';
+import {bytes, count, plural, short} from './text.js';
 
-const SHOWN_METRICS = {freespace: ['free', bytes], pinqueue: ['in the queue', String], numpin: ['pins', String]};
+const SHOWN_PAIRS = 5;
 
-function mood(peer) {
-  return peer.error ? 'bad' : peer.ipfs?.error || peer.problems?.length ? 'warn' : 'good';
+function status(peer, problems) {
+  if (peer.hasLeft) {
+    return ['idle', 'stopped'];
+  }
+  if (peer.error) {
+    return ['bad', 'unreachable'];
+  }
+  return problems.length === 0 ? ['good', 'healthy'] : [problems.some((problem) => problem.severe) ? 'bad' : 'warn', 'needs attention'];
 }
 
-const WORDS = {bad: 'does not answer', warn: 'needs attention', good: 'well'};
-
-function addresses(label, list) {
-  return list?.length > 0 && h('details', null, h('summary', null, `${label} (${list.length})`),
-      h('ul', {class: 'addresses'}, list.map((one) => h('li', null, h('code', {class: 'break'}, one), button('Copy address', {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(one, 'Address')})))));
+/** A peer without the sizes bundle, such as one of IPFS Cluster, reports only its free space. */
+function storage(name, usage, free) {
+  if (!(usage?.capacity > 0)) {
+    return free && h('p', {class: 'storage'}, h('b', null, bytes(free.value)), ' free');
+  }
+  return h('div', {class: 'storage', 'data-kind': fillKind(usage)},
+      h('p', null, h('span', null, h('b', null, bytes(usage.used)), ` of ${bytes(usage.capacity)} used`), `${Math.round(usage.fill_percent)}%`),
+      h('progress', {max: usage.capacity, value: usage.used, 'aria-label': `Storage used on ${name}`}));
 }
 
-function card(peer, metrics) {
-  const values = Object.entries(SHOWN_METRICS).flatMap(([name, [label, form]]) => {
-    const metric = metrics[name]?.find((one) => one.peer === peer.id);
-    return metric ? [h('div', null, h('b', null, form(metric.value)), h('span', null, label))] : [];
-  });
-  const ping = metrics.ping?.find((one) => one.peer === peer.id);
-  return h('article', {class: 'card peer', 'data-kind': mood(peer), 'aria-label': peer.peername || peer.id},
-      h('header', null,
-          h('h2', null, h('span', {class: 'who', 'data-colour': colour(peer.id)}, peer.peername || nameOf(peer.id))),
-          peer.isSelf && h('span', {class: 'tag'}, 'you are here'),
-          h('span', {class: 'badge', 'data-kind': mood(peer)}, WORDS[mood(peer)])),
-      h('p', {class: 'cid'}, h('code', {title: peer.id}, short(peer.id, 14, 8)), button('Copy peer id', {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(peer.id, 'Peer id')})),
-      (peer.error || peer.ipfs?.error || peer.problems?.length > 0) && h('ul', {class: 'problems'},
-          peer.error && problemRow('Not reached', peer.error),
-          peer.ipfs?.error && problemRow('IPFS node', peer.ipfs.error),
-          (peer.problems ?? []).map((text) => problemRow('Problem', text))),
-      values.length > 0 && h('div', {class: 'numbers'}, values),
-      h('p', {class: 'quiet'}, [peer.version, ping && `heard of ${ago(ping.received_at / 1e6)}`].filter(Boolean).join(' · ')),
-      h('div', {class: 'more'},
-          addresses('Cluster addresses', peer.addresses),
-          addresses('IPFS addresses', peer.ipfs?.addresses)));
+function copyable(label, text, shown = text) {
+  return h('li', null, h('code', {class: 'break', title: text}, shown),
+      button(`Copy ${label}`, {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(text, label[0].toUpperCase() + label.slice(1))}));
+}
+
+function identity(peer) {
+  const addresses = (title, all) => all?.length > 0 && [h('h3', null, title), h('ul', {class: 'addresses'}, all.map((one) => copyable('address', one)))];
+  return h('details', {class: 'identity'}, h('summary', null, 'ID and addresses'),
+      h('ul', {class: 'addresses'}, copyable('peer ID', peer.id, short(peer.id, 16, 10))),
+      addresses('Cluster', peer.addresses), addresses('IPFS', peer.ipfs?.addresses));
+}
+
+function card(peer, facts, action) {
+  const name = nameOf(peer.id);
+  const of = (rows) => rows?.find((row) => row.peer === peer.id);
+  const [usage, queue] = [of(facts.usage), of(facts.queues)];
+  const problems = problemsOf(facts.reports, peer.id);
+  const [kind, word] = status(peer, problems);
+  const state = peer.repair?.state ?? 'active';
+  const figures = [usage && plural(usage.pins, 'pin'), queue && `${count(queue.value)} queued`, peer.version].filter(Boolean);
+  return h('article', {class: 'card peer', 'data-key': peer.id, 'aria-label': name},
+      h('h2', null, h('span', {class: 'who', 'data-colour': colour(peer.id)}, name), peer.isSelf && h('span', {class: 'tag'}, 'this peer')),
+      h('p', {class: 'roles'},
+          h('span', {class: 'badge', 'data-kind': kind}, word),
+          state !== 'active' && h('span', {class: 'badge', 'data-kind': peer.repair.safe_to_remove ? 'idle' : 'busy'}, state),
+          peer.isLeader && h('span', {class: 'tag leader'}, 'Raft leader')),
+      storage(name, usage, of(facts.free)),
+      figures.length > 0 && h('p', {class: 'quiet figures-line'}, figures.join(' · ')),
+      problems.length > 0 && h('ul', {class: 'problems'}, problems.map(problemRow)),
+      peer.repair && stateProgress(peer.repair),
+      h('footer', null, identity(peer), peer.repair && stateActions(peer.repair, action)));
+}
+
+/** What other bundles know about the peers; each part may be missing. */
+async function loadFacts(signal) {
+  const optional = (request) => request.catch(() => null);
+  const [usage, free, queues, health] = await Promise.all([
+    list('usage', null, signal), get('monitor/metrics/freespace', null, signal), get('monitor/metrics/pinqueue', null, signal),
+    get('health/cluster', null, signal),
+  ].map(optional));
+  return {usage, free, queues, known: health?.problems ?? []};
 }
 
 export function peers({root, signal}) {
   const total = h('span', {class: 'total'});
   const problem = h('div');
   const map = h('div', {class: 'map'});
-  const notes = h('ul', {class: 'problems'});
+  const summary = h('p', {class: 'quiet'});
+  const gaps = h('ul', {class: 'gaps'});
   const cards = h('div', {class: 'cards'});
-  show(root, h('div', {class: 'title'}, h('h1', null, 'Peers'), total), problem,
-      h('section', {class: 'card'}, h('header', null, h('h2', null, 'Who is connected to whom'),
-          h('ul', {class: 'legend keys'}, h('li', {class: 'key cluster'}, 'cluster'), h('li', {class: 'key ipfs'}, 'IPFS'), h('li', {class: 'key broken'}, 'missing'))), map, notes),
-      cards);
+  show(root,
+      h('div', {class: 'title'}, h('h1', null, 'Peers'), total, button('Invite a peer', {icon: 'peers', onclick: openInvitation})),
+      problem, cards,
+      h('section', {class: 'card'}, h('header', null, h('h2', null, 'Connections'), summary), map, gaps,
+          h('ul', {class: 'legend keys'}, h('li', {class: 'key cluster'}, 'cluster'), h('li', {class: 'key ipfs'}, 'IPFS'), h('li', {class: 'key broken'}, 'down'))));
+  const action = actionButtons(() => refresh());
   const refresh = every(signal, 10, async () => {
-    const [all, ...metrics] = await Promise.all([members(signal),
-      ...[...Object.keys(SHOWN_METRICS), 'ping'].map((name) => get(`monitor/metrics/${name}`, null, signal).catch(() => []))]);
-    const byName = Object.fromEntries([...Object.keys(SHOWN_METRICS), 'ping'].map((name, index) => [name, metrics[index] ?? []]));
+    const [all, facts] = await Promise.all([members(signal), loadFacts(signal)]);
+    const reports = reportsOf(all, facts.known);
     total.textContent = all.length;
-    // what people have opened stays open
-    const open = new Set([...cards.querySelectorAll('details[open]')].map((one) => one.closest('article').getAttribute('aria-label') + one.firstChild.textContent));
-    if (!cards.contains(document.activeElement)) {
-      show(cards, all.map((peer) => card(peer, byName)));
-      cards.querySelectorAll('details').forEach((one) => {
-        one.open = open.has(one.closest('article').getAttribute('aria-label') + one.firstChild.textContent);
-      });
-    }
-    const graph = await get('health/graph', null, signal);
-    const {drawing, missing} = drawGraph(graph, new Set(all.filter((peer) => peer.error).map((peer) => peer.id)));
-    show(map, drawing);
-    show(notes, missing.slice(0, 5).map(([a, b]) => problemRow(`${nameOf(a)} and ${nameOf(b)}`, 'are not connected to each other')),
-        missing.length > 5 && h('li', {class: 'quiet'}, `and ${plural(missing.length - 5, 'more pair')}`));
+    redraw(cards, all.map((peer) => card(peer, {...facts, reports}, action)));
+    const graph = drawGraph(await get('health/graph', null, signal), all);
+    show(map, graph.drawing);
+    summary.textContent = graph.summary;
+    show(gaps, graph.missing.slice(0, SHOWN_PAIRS).map(([a, b]) => h('li', null, `${nameOf(a)} and ${nameOf(b)} are not connected to each other.`)),
+        graph.missing.length > SHOWN_PAIRS && h('li', null, `The same holds for ${plural(graph.missing.length - SHOWN_PAIRS, 'more pair')}.`));
   }, problem);
   let soon;
   listen(signal, (event, old) => {
-    if (!old && event.type.startsWith('peer_')) {
+    if (!old && /^(peer_|alert|repair\.)/.test(event.type)) {
       clearTimeout(soon);
       soon = setTimeout(refresh, 700);
     }

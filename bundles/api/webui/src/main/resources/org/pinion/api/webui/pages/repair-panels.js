@@ -17,36 +17,13 @@
 import {get} from './api.js';
 import {button, h, show} from './dom.js';
 import {list} from './lists.js';
-import {actions, badge, meter, note, panel, pinLink, table} from './panel.js';
-import {bytes, count, plural} from './text.js';
+import {actions, badge, note, panel, pinLink, table} from './panel.js';
+import {stateActions, stateProgress} from './peer-states.js';
+import {bytes, count, plural, sentence} from './text.js';
 
 const MAX_ROWS = 100;
 const CONTROLLER = {idle: 'good', working: 'busy', paused: 'warn', held: 'warn'};
 const PEER = {active: 'good', draining: 'busy', offline: 'bad'};
-
-/**
- * @param {{name: string, message: string, pins_total?: number, pins_left?: number, safe_to_remove: boolean, state: string}} peer
- * @returns {(HTMLElement | false)[] | false}
- */
-function progress(peer) {
-  return peer.state !== 'active' && [
-    !peer.safe_to_remove && peer.pins_total > 0 && meter(100 - 100 * peer.pins_left / peer.pins_total, `Drain of ${peer.name}`),
-    note(peer.message),
-  ];
-}
-
-/**
- * @param {{peer: string, name: string, state: string, online: boolean}} peer
- * @param {import('./panel.js').Action} action
- * @returns {HTMLElement}
- */
-function stateActions({peer, name, state, online}, action) {
-  const call = (verb, warning) => ({method: 'POST', path: `repair/peers/${encodeURIComponent(peer)}/${verb}`, warning});
-  return actions(
-      state === 'active' && online && action('Drain', call('drain', `${name} gets no new copies, and its pins move to other peers.`)),
-      state !== 'retired' && !online && action('Retire', call('retire', `The copies of ${name} are replaced now, as if it never returns.`)),
-      state !== 'active' && action('Resume', call('resume')));
-}
 
 /**
  * @param {AbortSignal} signal
@@ -57,15 +34,15 @@ export function repairTab(signal) {
     panel('Repair', signal, async (action) => {
       const status = await get('repair', null, signal);
       return [
-        h('p', null, badge(status.state, CONTROLLER), ' ', status.hold_reason),
+        h('p', null, badge(status.state, CONTROLLER), ' ', status.hold_reason && sentence(status.hold_reason)),
         !status.repair_enabled && note('Lost copies are not replaced, because cluster.disable_repinning is true.'),
         note(`${plural(status.moves_in_flight, 'move')} in flight, ${plural(status.pins_waiting, 'pin')} waiting. `
-            + `${status.controller_name} controls, and has moved ${plural(status.pins_moved, 'pin')} of ${bytes(status.bytes_moved)}.`),
+            + `The controller runs on ${status.controller_name} and has moved ${plural(status.pins_moved, 'pin')} (${bytes(status.bytes_moved)}).`),
         status.pins_without_target > 0 && h('p', {class: 'error'}, `No peer can take ${plural(status.pins_without_target, 'pin')}. Add a peer or free some space.`),
         table(status.peers, {
           Peer: (peer) => h('b', {title: peer.peer}, peer.name),
           State: (peer) => badge(peer.state === 'active' && !peer.online ? 'offline' : peer.state, PEER),
-          Progress: progress,
+          Progress: stateProgress,
           Actions: (peer) => stateActions(peer, action),
         }, 'No peers.'),
         actions(status.state === 'paused'
@@ -120,19 +97,19 @@ export function placementTab(signal) {
       const {defaults, peers} = await get('placement', null, signal);
       return [
         note(`Default rules: ${describe(defaults)}.`),
-        table(peers, {
+        table(peers.toSorted((a, b) => a.name.localeCompare(b.name)), {
           Peer: (peer) => h('b', {title: peer.peer}, peer.name),
           Tags: (peer) => Object.entries(peer.tags).map(([tag, value]) => [h('span', {class: 'tag'}, `${tag}=${value}`), ' ']),
-          'New copies': (peer) => peer.refusal ? `no, it ${peer.refusal}` : 'yes',
+          'New copies': (peer) => peer.refusal ? `No, it ${peer.refusal}` : 'Yes',
         }, 'No peers.'),
       ];
     }),
-    question('Why these peers?', [cid, button('Explain', {type: 'submit'})], async () => {
+    question('Explain the placement of a pin', [cid, button('Explain', {type: 'submit'})], async () => {
       const found = await get(`explain/${encodeURIComponent(cid.value.trim())}`, null, signal);
       return [
         note(`${found.stored ? 'Pinned' : 'Not pinned; this is what would happen'}. Rules: ${describe(found.rules)}.`),
         note(found.violation || found.refusal),
-        table(found.peers, {Peer: (peer) => h('b', null, peer.name), Chosen: (peer) => peer.chosen ? 'yes' : 'no', Reason: (peer) => peer.reason}, 'No peers.'),
+        table(found.peers, {Peer: (peer) => h('b', null, peer.name), Chosen: (peer) => peer.chosen ? 'Yes' : 'No', Reason: (peer) => peer.reason}, 'No peers.'),
       ];
     }),
     question('Pins that break their rules', [button('Search', {type: 'submit'})], async () => {

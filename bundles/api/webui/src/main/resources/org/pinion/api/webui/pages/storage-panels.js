@@ -15,13 +15,15 @@
 /* The Storage tab: what each peer holds, the rebalance, and garbage collection. */
 
 import {get} from './api.js';
+import {nameOf} from './cluster.js';
 import {button, dialog, h, say} from './dom.js';
 import {list} from './lists.js';
-import {actions, badge, meter, note, panel, table} from './panel.js';
+import {actions, badge, details, fillKind, meter, note, panel, table} from './panel.js';
 import {ago, bytes, count, plural} from './text.js';
 
 const REBALANCE = {running: 'busy', held: 'warn', done: 'good', incomplete: 'warn'};
 const GC = {idle: 'good', collecting: 'busy', above_watermark: 'warn', blocked: 'bad', unreachable: 'bad'};
+const GC_ADVICE = {above_watermark: 'Pinned content alone exceeds the watermark. Unpin content, add storage, or add a peer.'};
 
 /**
  * @param {number | undefined} value
@@ -40,14 +42,14 @@ function usage(signal) {
     const [peers, total] = await Promise.all([list('usage', null, signal), get('usage/total', null, signal)]);
     const unknown = total.unknown_pins > 0 ? ` The size of ${plural(total.unknown_pins, 'pin')} is not known yet.` : '';
     return [
-      note(`${plural(total.pins, 'pin')} of ${bytes(total.bytes)}, which take ${bytes(total.replicated_bytes)} with all copies.${unknown}`),
+      note(`The cluster has ${plural(total.pins, 'pin')} with ${bytes(total.bytes)} of content, or ${bytes(total.replicated_bytes)} with all copies.${unknown}`),
       table(peers, {
-        Peer: (peer) => [h('b', null, peer.peername), !peer.online && ' (offline)'],
+        Peer: (peer) => [h('b', null, peer.peername), !peer.online && [' ', badge('offline', {offline: 'bad'})]],
         Pins: (peer) => count(peer.pins),
         Allocated: (peer) => bytes(peer.bytes),
         Used: (peer) => peer.capacity === undefined ? 'unknown' : `${bytes(peer.used)} of ${bytes(peer.capacity)}`,
         Available: (peer) => known(peer.available),
-        Fill: (peer) => peer.fill_percent !== undefined && meter(peer.fill_percent, `Fill of ${peer.peername}`),
+        Fill: (peer) => peer.fill_percent !== undefined && meter(peer.fill_percent, `Storage used on ${peer.peername}`, fillKind(peer)),
       }, 'No peers.'),
     ];
   });
@@ -58,7 +60,7 @@ async function showPlan() {
   try {
     const plan = await get('rebalance/plan');
     dialog('Rebalance plan', h('div', {class: 'panel'},
-        h('p', null, `${plural(plan.moves, 'move')} of ${bytes(plan.bytes)}: ${plan.summary}.`),
+        h('p', null, `${plural(plan.moves, 'move')} (${bytes(plan.bytes)}): ${plan.summary}.`),
         plan.notes.map(note),
         table(plan.peers, {
           Peer: (row) => row.peer.name,
@@ -85,7 +87,8 @@ function rebalance(signal) {
       actions(
           button('Show plan', {kind: 'small', onclick: showPlan}),
           active ? action('Stop rebalance', {method: 'DELETE', path: 'rebalance'}) : action('Rebalance', {
-            method: 'POST', path: 'rebalance', warning: 'Copies are moved until the peers are filled in proportion to their capacity.',
+            method: 'POST', path: 'rebalance', done: 'The rebalance was requested',
+            warning: 'Copies are moved until the peers are filled in proportion to their capacity.',
           })),
     ];
   });
@@ -99,12 +102,13 @@ function garbage(signal) {
   return panel('Garbage collection', signal, async (action) => [
     table(await get('gc/status', null, signal), {
       Peer: (peer) => h('b', null, peer.peername),
-      State: (peer) => [badge(peer.state, GC), note(peer.message)],
+      State: (peer) => [badge(peer.state, GC), peer.state === 'unreachable' ? details(peer.message) : note(GC_ADVICE[peer.state] ?? peer.message)],
       Watermark: (peer) => peer.watermark_percent !== undefined && (peer.watermark_percent ? `${peer.watermark_percent}%` : 'off'),
-      'Last collection': ({last}) => last ? `${bytes(last.removed_bytes)} removed ${ago(last.finished)}` : 'none',
+      'Last collection': ({last, state}) => state !== 'unreachable' && (last ? `${bytes(last.removed_bytes)} removed ${ago(last.finished)}` : 'never'),
     }, 'No peers.'),
     actions(action('Collect garbage', {
       method: 'POST', path: 'ipfs/gc', done: 'Garbage was collected',
+      failedPeers: ([{peer_map: peers}]) => Object.values(peers).filter((peer) => peer.error).map((peer) => nameOf(peer.peer)),
       warning: 'Every peer deletes all content that is not pinned, including the trash.',
     })),
   ]);

@@ -75,9 +75,26 @@ export function short(id, head = 8, tail = 6) {
 
 const IDS = /\b(Qm[1-9A-HJ-NP-Za-km-z]{44}|baf[a-z2-7]{40,}|12D3Koo[1-9A-HJ-NP-Za-km-z]{45})\b/g;
 
-/** A message with the ids in it cut to their ends. */
+/** The names of peers by ID, as far as they are known. */
+export const peerNames = new Map();
+
+/* What the layers of a failed call put before its cause. */
+const CALL = /(did not answer: )?\b[A-Z]\w+\.[A-Z]\w+ on \w{46,}: /;
+const REDIAL = /\w{46,} did not answer, it is dialed again in \d+ ms at the earliest; the last time: /;
+
+const TIMES = /\b\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+
+/** A message for people: peers by name, other IDs shortened, local times, and no internals of a failed call. */
 export function plainly(text) {
-  return text.replace(IDS, (id) => short(id));
+  return text.replace(CALL, '').replace(REDIAL, '').replace(IDS, (id) => peerNames.get(id) ?? short(id)).replace(TIMES, moment);
+}
+
+/** The same as a sentence. A first word that is a name, a key or an ID keeps its case. */
+export function sentence(text) {
+  const plain = plainly(text);
+  const [word] = plain.split(/[ :;,]/);
+  const isWord = /^[a-z]+$/.test(word) && ![...peerNames.values()].includes(word);
+  return `${isWord ? plain[0].toUpperCase() + plain.slice(1) : plain}${/[.!?]$/.test(plain) ? '' : '.'}`;
 }
 
 const KINDS = {
@@ -103,7 +120,7 @@ const WORDS = {
   pinned: 'pinned',
   pin_error: 'pin failed',
   unpin_error: 'unpin failed',
-  cluster_error: 'not reached',
+  cluster_error: 'unreachable',
   unexpectedly_unpinned: 'lost',
   pin_queued: 'queued',
   unpin_queued: 'unpin queued',

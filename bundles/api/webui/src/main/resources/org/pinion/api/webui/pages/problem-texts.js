@@ -1,0 +1,112 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+/*
+ * What the console says about each problem code. The peer's own text has advice for a terminal, so it is shown as a detail
+ * where the console has advice of its own, and as the advice otherwise.
+ */
+
+/**
+ * @typedef {object} ProblemText
+ * @property {string} title PEER stands for the names of the affected peers
+ * @property {string} [advice]
+ * @property {[string, string]} [link] the label and the target of the view that helps
+ * @property {boolean} [severe] whether content or writes are affected now
+ * @property {string} [topic] the problems of one peer with the same topic are shown as one: the first in this table
+ */
+
+const PEERS = ['Peers', '#/peers'];
+const REPAIR = ['Repair', '#/maintenance/repair'];
+const STORAGE = ['Storage', '#/maintenance/storage'];
+const PLACEMENT = ['Placement', '#/maintenance/placement'];
+const FAILED = ['Failed pins', '#/maintenance/failed'];
+const SCRUB = ['Scrub', '#/maintenance/scrub'];
+const SETTINGS = ['Settings', '#/system'];
+const FREE_SPACE = 'Unpin content and collect garbage, give the peer more storage, or add a peer.';
+const FULL = {title: 'Storage is full on PEER', advice: `New content does not fit. ${FREE_SPACE}`, link: STORAGE, severe: true, topic: 'storage'};
+const LOW = {title: 'Storage is almost full on PEER', advice: FREE_SPACE, link: STORAGE, topic: 'storage'};
+
+/** @type {Map<string, ProblemText>} in the order of urgency */
+export const PROBLEM_TEXTS = new Map(Object.entries({
+  'no-leader': {
+    title: 'The cluster has no quorum', advice: 'Nothing can be pinned or unpinned until a majority of the peers is running.', link: PEERS, severe: true,
+  },
+  'peer-away': {title: 'PEER is unreachable', advice: 'Start it, or check the network between the peers.', link: REPAIR, severe: true, topic: 'offline'},
+  'not-ready': {title: 'This peer is not ready', link: ['Components', '#/system/components'], severe: true},
+  'datastore-unwritable': {title: 'The datastore cannot be written on PEER', severe: true},
+  'datastore-corrupt': {title: 'The datastore is corrupt on PEER', severe: true},
+  'datastore-log-damaged': {title: 'Recent writes were lost on PEER', severe: true},
+  'raft-stopped': {title: 'Raft has stopped on PEER', severe: true},
+  'raft-apart': {title: 'A separate Raft cluster runs on PEER', severe: true},
+  'identity-duplicated': {title: 'Two processes use the identity of PEER', severe: true},
+  'ipfs-away': {
+    title: 'The IPFS node is unreachable on PEER', advice: 'Nothing is pinned there. Start the node, or correct its address.', severe: true,
+  },
+  'disk-full': FULL,
+  'ipfs-full': FULL,
+  'high-water-reached': {...LOW, advice: `It has reached its high-water mark and gets no new copies. ${FREE_SPACE}`},
+  'disk-low': LOW,
+  'ipfs-above-watermark': LOW,
+  'high-water-near': LOW,
+  'ipfs-damaged': {
+    title: 'Blocks are damaged on PEER', link: SCRUB, severe: true,
+    advice: 'They are repaired as soon as another holder is reachable. Check the disk, and do not unpin the content.',
+  },
+  'scrub-unrepairable': {
+    title: 'Damaged blocks could not be repaired on PEER', link: SCRUB, severe: true,
+    advice: 'Start a peer that has the content, or add it again, and then start a scrub. Do not unpin the content.',
+  },
+  'too-few-copies': {
+    title: 'Some pins have too few copies', advice: 'Start the peers that are offline, and retry the pins that failed.', link: REPAIR,
+  },
+  'pins-failed': {title: 'Pins have failed on PEER', advice: 'Check the reasons, and then retry or drop the pins.', link: FAILED},
+  'pins-past-deadline': {title: 'Failed pins are no longer retried on PEER', advice: 'Retry them, or drop them.', link: FAILED},
+  'queue-stuck': {
+    title: 'The pin queue is stalled on PEER', advice: 'Check that some node has the queued content.', link: ['Queued pins', '#/pins?status=queued'],
+  },
+  'repair-off': {title: 'Lost copies are not being replaced', link: REPAIR},
+  'repair-held': {title: 'Repairs are on hold', link: REPAIR},
+  'repair-blocked': {title: 'No peer can take a missing copy', advice: 'Add a peer, free some space, or lower the replication factor.', link: REPAIR},
+  'drain-blocked': {title: 'A drain is blocked', advice: 'Add a peer, free some space, or lower the replication factor.', link: REPAIR},
+  'rebalance-incomplete': {title: 'The rebalance could not finish', link: STORAGE},
+  'rebalance-held': {title: 'The rebalance is on hold', link: STORAGE},
+  'placement-violated': {
+    title: 'Some pins break their placement rules', advice: 'Add a peer that the rules permit, or change the rules.', link: PLACEMENT,
+  },
+  'placement-tag-unknown': {title: 'A placement rule names an unknown tag', link: PLACEMENT},
+  'scrub-overdue': {title: 'The scrub is overdue on PEER', link: SCRUB},
+  'scrub-incomplete': {title: 'The scrub skipped pins on PEER', link: SCRUB},
+  'trash-stuck': {title: 'The trash is stalled on PEER', link: ['Trash', '#/maintenance/trash']},
+  'ipfs-gc-blocked': {title: 'Garbage collection is blocked on PEER', link: STORAGE},
+  'ipfs-codec-missing': {title: 'A codec is missing on PEER'},
+  'ipfs-pins-unreadable': {title: 'Pin records are corrupt on PEER'},
+  'ipfs-pin-unsupported': {title: 'A pin is not supported on PEER'},
+  'ipfs-not-providing': {title: 'Content is not provided to the DHT by PEER'},
+  'disk-unreadable': {title: 'The free space is unknown on PEER'},
+  'backup-failed': {title: 'A backup failed on PEER'},
+  'secret-differs': {title: 'The cluster secret differs on PEER'},
+  'cluster-differs': {title: 'Another cluster is configured on PEER'},
+  'trust-missing': {title: 'A writer is not trusted by PEER'},
+  'crdt-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
+  'raft-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
+  'records-behind': {title: 'Cluster records are out of date on PEER'},
+  'records-unavailable': {title: 'Cluster records cannot be written'},
+  'clocks-apart': {title: 'The clock is wrong on PEER'},
+  'metrics-missing': {title: 'Metrics are missing from PEER'},
+  'unreachable': {title: 'Other networks cannot reach PEER'},
+  'ipfs-unreachable': {title: 'Other networks cannot reach the IPFS node of PEER'},
+  'api-not-listening': {title: 'An API cannot open its port on PEER', link: SETTINGS},
+  'endpoint-refused': {title: 'An endpoint was refused on PEER'},
+  'unauthenticated-listener': {title: 'Anyone can write to PEER without a password', link: SETTINGS},
+}));
