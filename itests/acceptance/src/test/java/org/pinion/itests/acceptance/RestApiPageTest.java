@@ -64,10 +64,12 @@ class RestApiPageTest {
 
     private static TestPeer peer;
     private static String page;
+    private static String readingPage;
 
     @BeforeAll
     static void startOnePeer() throws IOException {
         page = Files.readString(PAGE);
+        readingPage = Files.readString(ROOT.resolve("docs/use/reading.md"));
         peer = new TestPeer("peer", folder.resolve("peer"))
                 .init(
                         TestCluster.SECRET,
@@ -114,6 +116,10 @@ class RestApiPageTest {
         return page.contains("\n| `" + route + "` |");
     }
 
+    private static boolean isOnTheReadingPage(String route) {
+        return readingPage.contains("\n| `" + route + "` |");
+    }
+
     /** {@code -Dpinion.pages.write=true} rewrites the table. */
     @Test
     void theMaintenancePageListsAllOtherEndpointsWithTheirCommands() throws Exception {
@@ -144,7 +150,7 @@ class RestApiPageTest {
         }
         StringBuilder text = new StringBuilder(current.substring(0, current.indexOf(TABLE_HEAD)) + TABLE_HEAD);
         served().forEach((route, summary) -> {
-            if (!isBuiltIn(route)) {
+            if (!isBuiltIn(route) && !isOnTheReadingPage(route)) {
                 text.append("| `%s` | %s | %s |\n".formatted(route, commands.getOrDefault(route, ""), summary));
             }
         });

@@ -39,6 +39,7 @@ import org.pinion.itests.testkit.TestPeer;
 public final class Bench {
     private static final List<String> PARTS = List.of(
             "content",
+            "get",
             "small",
             "pins",
             "large",
@@ -108,6 +109,7 @@ public final class Bench {
     private void run(String part) throws Exception {
         switch (part) {
             case "content" -> new ContentBench(folder.resolve("content")).run(table);
+            case "get" -> new GetBench(folder.resolve("get"), table).run();
             case "small" -> small();
             case "pins" -> new PinBench(folder.resolve("pins"), table).run();
             case "large" -> large();

@@ -32,8 +32,8 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 
 /** Runs the block downloads of all requests, and bounds their number and their memory. Thread-safe. */
 final class BlockDownloads implements AutoCloseable {
-    /** Requests that may read at the same time. */
-    static final int MAX_READERS = 128;
+    /** Requests that may read at the same time. Listings wait on the REST API's 128 threads, and must leave some free. */
+    private static final int MAX_READERS = 96;
 
     private static final int MAX_RUNNING = 48;
 

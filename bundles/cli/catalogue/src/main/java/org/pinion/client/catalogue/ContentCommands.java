@@ -131,8 +131,7 @@ final class ContentCommands {
                     call.print(table.add(List.of(
                             entry.cid().toString(), entry.type().text(), TextRenderer.bytes(entry.size()), name)));
                 } else {
-                    call.output()
-                            .raw(entry.cid() + " ".repeat(Math.max(1, 13 - size.length())) + size + " " + name + "\n");
+                    call.print(entry.cid() + " ".repeat(Math.max(1, 13 - size.length())) + size + " " + name + "\n");
                 }
             }
         }
