@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
@@ -29,6 +31,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
@@ -38,7 +41,7 @@ import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 
 /** The members and their names, taken from their pings. Any thread. */
-final class MemberNames implements PeerNames, MetricListener, AlertListener {
+public final class MemberNames implements PeerNames, MetricListener, AlertListener {
     private static final int MAX_SEEN = 1024;
 
     private final PeerId self;
@@ -47,21 +50,25 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
     private final Part<Consensus> consensus;
     private final Part<ClusterConfig> config;
     private final Part<ReplicaController> controller;
+    private final Part<TrustPolicy> trust;
     private final ClusterBoundary boundary;
     private final StoredPeerNames stored;
+    private final FullPeers fullPeers;
 
     /** The names of all peers that have pinged, the longest silent first. A CRDT cluster lists only the live ones. */
     private final Map<PeerId, String> seen = new LinkedHashMap<>();
 
-    MemberNames(LocalPeer peer) {
+    public MemberNames(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
         consensus = peer.part(Consensus.class);
         config = peer.part(ClusterConfig.class);
         controller = peer.part(ReplicaController.class);
+        trust = peer.part(TrustPolicy.class);
         boundary = new ClusterBoundary(peer);
         stored = new StoredPeerNames(peer, this::isAlive);
+        fullPeers = new FullPeers(peer);
     }
 
     @Override
@@ -94,7 +101,7 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
         // Otherwise every command that needs all members would fail from the day that a drained peer is switched off.
         ReplicaController states = controller.now();
         return known().stream()
-                .filter(peer -> states == null || isAlive(peer) || !states.isLeaving(peer))
+                .filter(peer -> states == null || isAlive(peer) || !(states.isLeaving(peer) || states.wasRemoved(peer)))
                 .toList();
     }
 
@@ -110,6 +117,35 @@ final class MemberNames implements PeerNames, MetricListener, AlertListener {
             all.addAll(listed.peers());
         }
         return List.copyOf(all);
+    }
+
+    /** This peer is judged by its ping too, so that all peers see the same. */
+    @Override
+    public List<Member> live() {
+        Monitor metrics = monitor.now();
+        TrustPolicy policy = trust.now();
+        if (metrics == null || policy == null) {
+            return List.of();
+        }
+        Predicate<PeerId> members = boundary.members();
+        Set<PeerId> full = fullPeers.full();
+        return metrics.latest("ping").stream()
+                .filter(ping -> members.test(ping.peer()))
+                .map(ping -> member(ping, policy.isTrusted(ping.peer()), full.contains(ping.peer())))
+                .toList();
+    }
+
+    private static Member member(Metric ping, boolean trusted, boolean full) {
+        PingValue value = PingValue.parse(ping.value());
+        MemberProfile profile = value.profile();
+        boolean writes = trusted && profile.role() != MemberProfile.Role.FOLLOWER;
+        return new Member(
+                ping.peer(),
+                writes,
+                writes && profile.controls(),
+                profile.repins(),
+                full,
+                !value.problems().containsKey(ProblemCodes.IPFS_AWAY));
     }
 
     @Override

@@ -18,7 +18,6 @@ import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.pintracker.ReplicaCheck;
-import org.pinion.spi.placement.LiveMembers;
 import org.pinion.spi.placement.ReplicaMover;
 
 /** Assembles this package: allocation, the mover, and what the replica controller needs of them. */
@@ -26,13 +25,11 @@ public final class PlacementModule {
     private final PinAllocator allocator;
     private final PinMover mover;
     private final ReplicaMoverService moves;
-    private final PingedMembers members;
 
     public PlacementModule(LocalPeer peer, PinsetWriter writer) {
         allocator = new PinAllocator(peer);
         mover = new PinMover(peer, writer);
         moves = new ReplicaMoverService(peer, mover);
-        members = new PingedMembers(peer);
     }
 
     public PinAllocator allocator() {
@@ -48,7 +45,6 @@ public final class PlacementModule {
         services.add(ReplicaCheck.class, mover.survey());
         services.add(PinsetListener.class, mover.writes());
         services.add(ReplicaMover.class, moves);
-        services.add(LiveMembers.class, members);
     }
 
     /** Resumes the moves that an earlier run left unfinished. */

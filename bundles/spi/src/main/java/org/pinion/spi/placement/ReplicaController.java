@@ -32,6 +32,9 @@ public interface ReplicaController {
     /** Whether a peer is draining or retired, so that it is to hold nothing. */
     boolean isLeaving(PeerId peer);
 
+    /** Whether this peer has seen the removal of a peer end since it started, and that peer has not returned. */
+    boolean wasRemoved(PeerId peer);
+
     /** Makes the controller on this peer look for work soon. */
     void wake();
 }

@@ -18,14 +18,17 @@ import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 
-/** The members of the cluster with the names that operators gave them. Any thread; never asks the network. */
+/** The members of the cluster, with their names and what their latest pings announce. Any thread; never asks the network. */
 @ProviderType
 public interface PeerNames {
     /**
      * This peer, the members that the consensus lists, and those that have stopped pinging since this peer started; sorted.
-     * A peer that is offline and draining or retired is left out.
+     * A peer that is offline and draining, retired or removed is left out.
      */
     List<PeerId> members();
+
+    /** The members whose ping is valid, sorted by ID. This peer is among them once it is ready. */
+    List<Member> live();
 
     /** Whether a peer is this one, or its latest ping is still valid. */
     boolean isAlive(PeerId peer);
@@ -39,4 +42,16 @@ public interface PeerNames {
      * @throws ClusterException if no member has that name, or several do
      */
     PeerId resolve(String idOrName);
+
+    /**
+     * One live member.
+     *
+     * @param peer its ID
+     * @param writes whether this peer trusts it and it has not announced that it is a follower
+     * @param controls whether it writes and runs a replica controller
+     * @param repairs whether it announces that {@code disable_repinning} is off
+     * @param full whether it has no free space
+     * @param ipfsUp false if it reports that its IPFS node does not respond
+     */
+    record Member(PeerId peer, boolean writes, boolean controls, boolean repairs, boolean full, boolean ipfsUp) {}
 }

@@ -133,6 +133,11 @@ final class TaggedCluster implements Monitor, PeerNames, PinState, PlacementView
     }
 
     @Override
+    public List<Member> live() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public boolean isAlive(PeerId peer) {
         return true;
     }

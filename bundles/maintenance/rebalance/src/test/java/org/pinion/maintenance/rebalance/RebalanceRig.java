@@ -158,6 +158,11 @@ final class RebalanceRig implements ReplicaController, PeerQueries {
     }
 
     @Override
+    public boolean wasRemoved(PeerId peer) {
+        return false;
+    }
+
+    @Override
     public boolean isLeaving(PeerId peer) {
         return false;
     }

@@ -217,6 +217,11 @@ final class SimulatedCluster implements PlacementView, PinState, PinSizes, PeerS
     }
 
     @Override
+    public List<Member> live() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public boolean isAlive(PeerId peer) {
         return !offline.contains(peer);
     }

@@ -28,6 +28,7 @@ import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.Placement;
+import org.pinion.spi.placement.ReplicaController;
 
 /** A peer is reported as safe to remove exactly when no pin depends on it. */
 class DrainTest {
@@ -243,9 +244,16 @@ class DrainTest {
         assertThat(isSafe(2)).isTrue();
         cluster.peer(2).kill();
         cluster.run(MINUTE);
+        assertThat(wasRemoved(0, 2)).isTrue();
+        assertThat(wasRemoved(1, 2)).isTrue();
         cluster.peer(2).start();
         cluster.run(MINUTE);
         assertThat(state(2).get("state")).isEqualTo("active");
+        assertThat(wasRemoved(1, 2)).isFalse();
+    }
+
+    private boolean wasRemoved(int asked, int peer) {
+        return cluster.peer(asked).process().all(ReplicaController.class).get(0).wasRemoved(cluster.peer(peer).id);
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.ProblemSources;
 import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.heartbeat.MemberNames;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Cid;
@@ -95,6 +96,7 @@ final class SimulatedProcess {
                 new Parts(services.context()),
                 new Informers(),
                 new ProblemSources());
+        provideNames(new MemberNames(local));
         PlacementModule placement = new PlacementModule(local, new PinsetWriter(local, List::of));
         placement.register(new Registrations(services.context()));
         repair = peer.reference
@@ -186,7 +188,11 @@ final class SimulatedProcess {
                                         .sorted(Comparator.comparing((PeerId id) -> -cluster.peer(id).freeSpace)
                                                 .thenComparing(Comparator.naturalOrder()))
                                         .toList());
+    }
+
+    private void provideNames(MemberNames real) {
         provide(PeerNames.class, (method, arguments) -> switch (method) {
+            case "live" -> real.live();
             case "name" -> "peer" + cluster.peer((PeerId) arguments[0]).index;
             case "resolve" -> cluster.peer(Integer.parseInt(((String) arguments[0]).substring(4))).id;
             default -> List.copyOf(metrics.getOrDefault("ping", Map.of()).keySet());

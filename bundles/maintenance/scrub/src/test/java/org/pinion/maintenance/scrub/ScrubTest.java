@@ -384,6 +384,11 @@ class ScrubTest {
         }
 
         @Override
+        public List<Member> live() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public boolean isAlive(PeerId peer) {
             return otherIsAlive;
         }

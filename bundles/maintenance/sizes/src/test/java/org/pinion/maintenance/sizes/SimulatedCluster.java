@@ -276,6 +276,11 @@ final class SimulatedCluster {
             }
 
             @Override
+            public List<Member> live() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
             public boolean isAlive(PeerId peer) {
                 return members.contains(peer) && !dead.contains(peer);
             }

@@ -160,6 +160,11 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
     }
 
     @Override
+    public List<Member> live() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public boolean isAlive(PeerId peer) {
         return !peer.equals(DEAD);
     }

@@ -36,7 +36,6 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.placement.LiveMembers;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.query.PeerNames;
@@ -55,7 +54,6 @@ public final class RepairParts {
     public final Part<Quorum> quorum;
     public final Part<Datastore> store;
     public final Part<Monitor> monitor;
-    public final Part<LiveMembers> members;
     public final Part<ReplicaMover> mover;
     public final Part<Placement> placement;
     public final Part<ClusterRecords> records;
@@ -74,7 +72,6 @@ public final class RepairParts {
         quorum = parts.of(Quorum.class);
         store = parts.of(Datastore.class);
         monitor = parts.of(Monitor.class);
-        members = parts.of(LiveMembers.class);
         mover = parts.of(ReplicaMover.class);
         placement = parts.of(Placement.class);
         records = parts.of(ClusterRecords.class);

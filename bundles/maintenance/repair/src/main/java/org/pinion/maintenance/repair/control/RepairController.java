@@ -379,6 +379,11 @@ public final class RepairController implements ReplicaController, AutoCloseable 
     }
 
     @Override
+    public boolean wasRemoved(PeerId peer) {
+        return states.wasRemoved(peer);
+    }
+
+    @Override
     public void close() {
         workers.close();
         lane.close();

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.placement.LiveMembers;
+import org.pinion.spi.query.PeerNames;
 
 /**
  * The peers at one moment, as far as they decide which pins move. Two equal snapshots lead to the same moves.
@@ -57,15 +57,15 @@ public record ClusterSnapshot(
             null, Set.of(), Set.of(), Set.of(), Set.of(), Map.of(), Set.of(), Set.of(), 0, false, false, "");
 
     /** This snapshot with other live members; what follows from their absence stays as it is. */
-    public ClusterSnapshot withMembers(List<LiveMembers.Member> members) {
+    public ClusterSnapshot withMembers(List<PeerNames.Member> members) {
         return new ClusterSnapshot(
                 controller,
                 select(members, member -> true),
-                select(members, LiveMembers.Member::ipfsUp),
+                select(members, PeerNames.Member::ipfsUp),
                 lost,
                 flapping,
                 leaving,
-                select(members, LiveMembers.Member::writes),
+                select(members, PeerNames.Member::writes),
                 missing,
                 present,
                 repairOn,
@@ -73,8 +73,8 @@ public record ClusterSnapshot(
                 suspension);
     }
 
-    static Set<PeerId> select(List<LiveMembers.Member> members, Predicate<LiveMembers.Member> wanted) {
-        return members.stream().filter(wanted).map(LiveMembers.Member::peer).collect(Collectors.toUnmodifiableSet());
+    static Set<PeerId> select(List<PeerNames.Member> members, Predicate<PeerNames.Member> wanted) {
+        return members.stream().filter(wanted).map(PeerNames.Member::peer).collect(Collectors.toUnmodifiableSet());
     }
 
     public boolean isControlledBy(PeerId peer) {

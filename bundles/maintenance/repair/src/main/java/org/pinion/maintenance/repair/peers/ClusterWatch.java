@@ -31,7 +31,7 @@ import org.pinion.maintenance.repair.common.RepairSettings;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.placement.LiveMembers;
+import org.pinion.spi.query.PeerNames;
 
 /** Follows the members, and takes {@link ClusterSnapshot}s of them. Every peer does, so that a successor knows the past. */
 public final class ClusterWatch {
@@ -45,8 +45,8 @@ public final class ClusterWatch {
     private static final Duration MAX_MEMORY = Duration.ofDays(1);
 
     /** Peers with repair on and space for their writes come first. */
-    private static final Comparator<LiveMembers.Member> FITNESS =
-            Comparator.comparing(LiveMembers.Member::full).thenComparing(member -> !member.repairs());
+    private static final Comparator<PeerNames.Member> FITNESS =
+            Comparator.comparing(PeerNames.Member::full).thenComparing(member -> !member.repairs());
 
     private final RepairParts parts;
     private final PeerStates states;
@@ -69,18 +69,19 @@ public final class ClusterWatch {
      * @param holders the peers that have allocations, as far as they are known
      */
     public ClusterSnapshot observe(Set<PeerId> holders, RepairSettings settings) {
-        LiveMembers source = parts.members.now();
+        PeerNames source = parts.names.now();
         ClusterConfig config = parts.config.now();
-        List<LiveMembers.Member> members = source == null ? List.of() : source.list();
+        List<PeerNames.Member> members = source == null ? List.of() : source.live();
         Set<PeerId> live = ClusterSnapshot.select(members, member -> true);
         if (config == null || !live.contains(parts.self) || parts.store.now() == null) {
             return ClusterSnapshot.EMPTY;
         }
         states.refresh();
+        states.noteLive(live);
         Map<PeerId, Departure> leaving = new HashMap<>(states.local());
         leaving.putAll(states.recorded());
-        Set<PeerId> online = ClusterSnapshot.select(members, LiveMembers.Member::ipfsUp);
-        Set<PeerId> writers = ClusterSnapshot.select(members, LiveMembers.Member::writes);
+        Set<PeerId> online = ClusterSnapshot.select(members, PeerNames.Member::ipfsUp);
+        Set<PeerId> writers = ClusterSnapshot.select(members, PeerNames.Member::writes);
         Set<PeerId> watched = union(union(holders, writers), known.get());
         Set<PeerId> lost = account(watched, live, online, settings, config.settings());
         Set<PeerId> voters = voters(holders, writers, live, leaving, settings);
@@ -158,13 +159,13 @@ public final class ClusterWatch {
         });
     }
 
-    private @Nullable PeerId elect(List<LiveMembers.Member> members) {
+    private @Nullable PeerId elect(List<PeerNames.Member> members) {
         Map<PeerId, Departure> leaving = states.recorded();
         List<PeerId> ranking = members.stream()
-                .filter(LiveMembers.Member::controls)
+                .filter(PeerNames.Member::controls)
                 .sorted(FITNESS.thenComparing(member -> leaving.containsKey(member.peer()))
-                        .thenComparing(LiveMembers.Member::peer))
-                .map(LiveMembers.Member::peer)
+                        .thenComparing(PeerNames.Member::peer))
+                .map(PeerNames.Member::peer)
                 .toList();
         deputy = ranking.stream()
                 .filter(peer -> !peer.equals(parts.self))

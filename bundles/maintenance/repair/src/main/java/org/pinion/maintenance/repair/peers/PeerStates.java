@@ -16,6 +16,7 @@ package org.pinion.maintenance.repair.peers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class PeerStates {
 
     /** Drains that only this peer knows of, because records are unavailable. */
     private final Map<PeerId, Departure> local = new ConcurrentHashMap<>();
+
+    /** Peers whose state has ended with their removal. Under CRDT nothing else tells them from members that are offline. */
+    private final Set<PeerId> removed = ConcurrentHashMap.newKeySet();
 
     private volatile Map<PeerId, Departure> recorded = Map.of();
     private volatile boolean paused;
@@ -85,7 +89,22 @@ public final class PeerStates {
             stale = true;
             throw e;
         }
+        recorded.forEach((peer, state) -> {
+            if (state.removal() && !found.containsKey(peer) && removed.size() < MAX_PEERS) {
+                removed.add(peer);
+            }
+        });
         recorded = Map.copyOf(found);
+    }
+
+    /** Whether a peer has been removed and has not returned. Never blocks. */
+    public boolean wasRemoved(PeerId peer) {
+        return removed.contains(peer);
+    }
+
+    /** A removed peer that is live has joined again. */
+    void noteLive(Set<PeerId> live) {
+        removed.removeAll(live);
     }
 
     private static Optional<PeerId> parse(String key) {

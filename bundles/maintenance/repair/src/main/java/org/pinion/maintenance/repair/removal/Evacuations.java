@@ -72,7 +72,7 @@ public final class Evacuations implements PeerEvacuation {
 
     /** The peers as of now; the controller's snapshot can be a ping interval old. */
     ClusterSnapshot cluster() {
-        return controller.status().cluster().withMembers(parts.members.get().list());
+        return controller.status().cluster().withMembers(parts.names.get().live());
     }
 
     /**
