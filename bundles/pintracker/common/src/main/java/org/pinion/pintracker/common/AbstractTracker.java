@@ -358,12 +358,12 @@ public abstract class AbstractTracker
 
     @Override
     public final List<Problem> problems() {
-        return engine.problems();
+        return engine.pins().problems();
     }
 
     @Override
     public final long pinQueueSize() {
-        return engine.queuedPins();
+        return engine.pins().queued();
     }
 
     /** Returns the recorded status of one CID, without consulting the IPFS node. */

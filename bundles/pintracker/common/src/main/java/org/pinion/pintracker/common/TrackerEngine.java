@@ -18,7 +18,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +28,6 @@ import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.pintracker.common.reporting.FailureLog;
 import org.pinion.pintracker.common.reporting.OperationObserver;
-import org.pinion.pintracker.common.reporting.QueueProblems;
-import org.pinion.pintracker.common.reporting.TrackerMetrics;
 import org.pinion.pintracker.common.retention.Retention;
 import org.pinion.pintracker.common.retention.UnpinGate;
 import org.pinion.pintracker.common.scheduling.PinScheduler;
@@ -44,7 +41,6 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.part.Part;
@@ -58,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs pin and unpin operations on the IPFS node. One lane owns the queues and writes the rows. Unless noted, the
- * non-private methods are thread-safe and do not block.
+ * Turns changes of the pin set and retries into operations, and dispatches them to the IPFS node. One lane owns the
+ * queues and writes the rows. Unless noted, the non-private methods are thread-safe and do not block.
  */
 final class TrackerEngine {
     /** The capacity of the lane beyond the completions of operations. */
@@ -69,30 +65,23 @@ final class TrackerEngine {
 
     private final Logger log;
     private final Lane lane;
-    private final InstantSource clock;
     private final TrackRows rows;
     private final PinAssignment assignment;
-    private final Runnable workLeft;
     private final Part<PinState> state;
     private final Part<IpfsConnector> ipfs;
-    private final Part<PinFailurePolicy> failurePolicy;
     private final PinsetChangeQueue intake;
     private final ResultRecorder results;
     private final OperationTable operations;
     private final PinScheduler pinning;
+    private final PinRunner runner;
     private final Unpinner unpinning;
     private final RetryScheduler retries;
     private final Retention retention;
     private final UnpinGate gate;
     private final CopyReleases releases;
-    private final FailureLog failures;
     private volatile TrackerSettings settings;
     private volatile boolean closing;
-    private final TrackerMetrics figures = new TrackerMetrics();
-    private final QueueProblems problems;
     private final OperationObserver observer;
-    /** An estimate of the pins that did not fit into memory and that the catch-up still has to queue. */
-    private final AtomicInteger deferred = new AtomicInteger();
 
     private @Nullable Runnable waitsForRoom;
 
@@ -124,17 +113,15 @@ final class TrackerEngine {
 
     TrackerEngine(Executors executors, TrackerSettings settings, Dependencies dependencies) {
         log = LoggerFactory.getLogger("org.pinion." + dependencies.name);
-        problems = new QueueProblems(executors);
         observer = new OperationObserver(executors, dependencies.name);
         lane = executors.lane(
                 dependencies.name, MAX_OTHERS + TrackerSettings.MOST_CONCURRENT_PINS + Unpinner.CONCURRENT);
-        clock = executors.clock();
+        InstantSource clock = executors.clock();
+        Runnable workLeft = dependencies.workLeft;
         rows = dependencies.rows;
         assignment = dependencies.assignment;
-        workLeft = dependencies.workLeft;
         state = dependencies.state;
         ipfs = dependencies.ipfs;
-        failurePolicy = dependencies.parts.of(PinFailurePolicy.class);
         PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new PinsetChangeQueue(
                 log,
@@ -152,7 +139,7 @@ final class TrackerEngine {
         results = new ResultRecorder(log, rows, dependencies.listener, intake::missed);
         this.settings = settings;
         operations = new OperationTable(() -> this.settings.queueLimits());
-        failures = new FailureLog(log, lane);
+        FailureLog failures = new FailureLog(log, lane);
         retries = new RetryScheduler(lane, executors::nanoTime, this::tryAgain);
         retention = new Retention(new Retention.Dependencies(
                 log,
@@ -176,9 +163,19 @@ final class TrackerEngine {
                 gate,
                 failures,
                 this::failed,
-                () -> full("unpin"),
+                () -> this.settings.queueFull("unpin"),
                 workLeft,
                 this::run));
+        runner = new PinRunner(new PinRunner.Dependencies(
+                executors,
+                operations,
+                results,
+                rows,
+                failures,
+                dependencies.parts.of(PinFailurePolicy.class),
+                this::failed,
+                () -> this.settings.queueFull("pin"),
+                workLeft));
         pinning = new PinScheduler(new PinScheduler.Dependencies(
                 lane,
                 clock,
@@ -213,29 +210,19 @@ final class TrackerEngine {
         return observer;
     }
 
-    /** The number of queued pins, including those that are not in memory. */
-    int queuedPins() {
-        return operations.queuedPins() + deferred.get();
-    }
-
-    /** Resets the count of deferred pins, because the catch-up has ended or everything is queued again. */
-    void resetDeferred() {
-        lane.execute(() -> deferred.set(0));
+    /** The pin operations, for their counts and problems. */
+    PinRunner pins() {
+        return runner;
     }
 
     /** The tracker's metrics. */
     List<Figure> figures() {
-        return figures.now(
-                queuedPins(),
-                operations.longestWait(clock.instant()),
-                pinning.running(),
-                rows.count(TrackRow.Phase.PIN_ERROR),
-                retention.index().size());
+        return runner.figures(pinning.running(), retention.index().size());
     }
 
-    /** The problems of failed pins and of a stuck queue. */
-    List<Problem> problems() {
-        return problems.check(queuedPins(), rows.count(TrackRow.Phase.PIN_ERROR), figures.done());
+    /** Resets the count of deferred pins, in order with the changes that are queued. */
+    void resetDeferred() {
+        lane.execute(runner::resetDeferred);
     }
 
     /** Applies changed settings. */
@@ -325,7 +312,7 @@ final class TrackerEngine {
             unpinning.allocatedElsewhere(pin);
         } else {
             unpinning.interrupting(pin.cid());
-            pinNow(pin, rows.get(pin.cid()), true);
+            runner.queue(pin, rows.get(pin.cid()), true);
         }
     }
 
@@ -352,39 +339,6 @@ final class TrackerEngine {
         return rows.get(cid) != null
                 && !state.get().contains(cid)
                 && (operations.get(cid) != null || retryNow(cid, false));
-    }
-
-    private OperationTable.Outcome pinNow(Pin pin, @Nullable TrackRow row, boolean requested) {
-        int attempts = row != null && row.phase() == TrackRow.Phase.PIN_ERROR ? row.attempts() : 0;
-        OperationTable.Outcome outcome = operations.pin(pin, attempts, requested, clock.instant());
-        if (outcome == OperationTable.Outcome.FULL) {
-            failed(pin.cid(), row(TrackRow.Phase.PIN_ERROR, attempts, false, full("pin")));
-        } else if (outcome == OperationTable.Outcome.QUEUED) {
-            results.report(pin.cid(), TrackerStatus.PIN_QUEUED, attempts);
-        } else if (outcome == OperationTable.Outcome.DEFERRED) {
-            defer(pin.cid(), row);
-        }
-        return outcome;
-    }
-
-    /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
-    private void defer(Cid cid, @Nullable TrackRow row) {
-        if (row == null) {
-            results.report(cid, TrackerStatus.PIN_QUEUED, 0);
-        } else {
-            results.forget(cid, TrackerStatus.PIN_QUEUED);
-        }
-        deferred.incrementAndGet();
-        workLeft.run();
-    }
-
-    private String full(String what) {
-        return what + " operation queue is full. Try increasing max_pin_queue_size (" + settings.maxPinQueueSize()
-                + ")";
-    }
-
-    private TrackRow row(TrackRow.Phase phase, int attempts, boolean priority, String error) {
-        return new TrackRow(phase, attempts, priority, clock.millis(), error);
     }
 
     private void failed(Cid cid, TrackRow row) {
@@ -452,20 +406,11 @@ final class TrackerEngine {
         TrackRow row = rows.get(cid);
         return switch (TrackRules.todo(new Tracked(cid, pin, row), assignment)) {
             case NOTHING -> false;
-            case PIN -> pin != null && pinAgain(pin, row, requested);
+            case PIN -> pin != null && runner.queueAgain(pin, row, requested);
             // a pin that cannot be decoded is still in the pin set
             case UNPIN -> !pins.contains(cid) && unpinning.removed(cid, row);
             case UNPIN_REMOTE -> pin != null && unpinning.allocatedElsewhere(pin);
         };
-    }
-
-    private boolean pinAgain(Pin pin, @Nullable TrackRow row, boolean requested) {
-        boolean first = row == null || row.phase() == TrackRow.Phase.LOST;
-        OperationTable.Outcome outcome = pinNow(pin, row, requested || first);
-        if (outcome == OperationTable.Outcome.QUEUED && row == null) {
-            deferred.updateAndGet(number -> Math.max(number - 1, 0));
-        }
-        return outcome == OperationTable.Outcome.QUEUED || outcome == OperationTable.Outcome.DEFERRED;
     }
 
     /** Applies corrections to the rows that are unchanged since they were compared. Runs in the lane. */
@@ -494,8 +439,15 @@ final class TrackerEngine {
     }
 
     private void pin(IpfsConnector node, TrackerOperation operation, Pin pin) {
-        figures.begun();
-        run(operation, () -> gate.pin(node, pin), failure -> pinEnded(operation, pin, failure));
+        runner.begun();
+        run(operation, () -> gate.pin(node, pin), failure -> {
+            pinning.ended(operation);
+            PinState pins = runner.ended(operation, pin, failure) ? state.now() : null;
+            Pin now = pins == null ? null : pins.get(pin.cid()).orElse(null);
+            if (now != null && now.maxDepth() != pin.maxDepth()) {
+                trackNow(now); // the depth changed while the pin was running
+            }
+        });
     }
 
     private void run(
@@ -506,31 +458,5 @@ final class TrackerEngine {
             end.accept(failure);
             dispatch();
         }));
-    }
-
-    private void pinEnded(TrackerOperation operation, Pin pin, @Nullable Throwable failure) {
-        pinning.ended(operation);
-        Cid cid = operation.cid();
-        if (!operation.equals(operations.get(cid))) {
-            return; // an opposing operation replaced this one
-        }
-        if (failure != null) {
-            figures.failed();
-            String text = PinErrors.text(failure);
-            PinFailurePolicy policy = failurePolicy.now();
-            text = policy == null ? text : policy.review(pin, text, operation.attempts());
-            failures.failed("pinning", cid, operation.attempts(), text);
-            failed(cid, row(TrackRow.Phase.PIN_ERROR, operation.attempts(), operation.priority(), text));
-            operations.end(operation);
-            return;
-        }
-        figures.succeeded();
-        results.put(cid, TrackRow.pinned(clock.millis()));
-        operations.end(operation);
-        PinState pins = state.now();
-        Pin now = pins == null ? null : pins.get(cid).orElse(null);
-        if (now != null && now.maxDepth() != pin.maxDepth()) {
-            trackNow(now); // the depth changed while the pin was running
-        }
     }
 }

@@ -106,4 +106,9 @@ public record TrackerSettings(
             throw new IllegalArgumentException(section + ": " + e.getMessage(), e);
         }
     }
+
+    /** The error of a {@code pin} or {@code unpin} operation that does not fit into its queue. */
+    String queueFull(String kind) {
+        return kind + " operation queue is full. Try increasing max_pin_queue_size (" + maxPinQueueSize + ")";
+    }
 }

@@ -1,0 +1,169 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.queue.OperationTable;
+import org.pinion.pintracker.common.queue.TrackerOperation;
+import org.pinion.pintracker.common.reporting.FailureLog;
+import org.pinion.pintracker.common.reporting.QueueProblems;
+import org.pinion.pintracker.common.reporting.TrackerMetrics;
+import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.pintracker.PinFailurePolicy;
+
+/** Queues pin operations, records their results, and counts them. Runs in the tracker's lane, unless noted. */
+final class PinRunner {
+    private final Dependencies dependencies;
+    private final InstantSource clock;
+    private final OperationTable operations;
+    private final ResultRecorder results;
+    private final TrackerMetrics figures = new TrackerMetrics();
+    private final QueueProblems problems;
+
+    /** An estimate of the pins that did not fit into memory and that the catch-up still has to queue. */
+    private final AtomicInteger deferred = new AtomicInteger();
+
+    /**
+     * The collaborators of the runner.
+     *
+     * @param executors the source of time
+     * @param operations the queued and running operations
+     * @param results writes rows and reports statuses
+     * @param rows the tracker's rows
+     * @param failures logs failures
+     * @param failurePolicy may turn a failure into a permanent one
+     * @param failed records a failure and schedules its retry
+     * @param queueFull the error of a pin that does not fit into the queue
+     * @param workLeft called when a pin is left to the catch-up
+     */
+    record Dependencies(
+            Executors executors,
+            OperationTable operations,
+            ResultRecorder results,
+            TrackRows rows,
+            FailureLog failures,
+            Part<PinFailurePolicy> failurePolicy,
+            BiConsumer<Cid, TrackRow> failed,
+            Supplier<String> queueFull,
+            Runnable workLeft) {}
+
+    PinRunner(Dependencies dependencies) {
+        this.dependencies = dependencies;
+        clock = dependencies.executors.clock();
+        operations = dependencies.operations;
+        results = dependencies.results;
+        problems = new QueueProblems(dependencies.executors);
+    }
+
+    /** Queues a pin. With {@code requested} it has precedence over automatic retries. */
+    OperationTable.Outcome queue(Pin pin, @Nullable TrackRow row, boolean requested) {
+        int attempts = row != null && row.phase() == TrackRow.Phase.PIN_ERROR ? row.attempts() : 0;
+        OperationTable.Outcome outcome = operations.pin(pin, attempts, requested, clock.instant());
+        if (outcome == OperationTable.Outcome.FULL) {
+            failed(pin.cid(), attempts, false, dependencies.queueFull.get());
+        } else if (outcome == OperationTable.Outcome.QUEUED) {
+            results.report(pin.cid(), TrackerStatus.PIN_QUEUED, attempts);
+        } else if (outcome == OperationTable.Outcome.DEFERRED) {
+            defer(pin.cid(), row);
+        }
+        return outcome;
+    }
+
+    /** Queues a pin that was deferred, has failed or is lost; returns whether it is queued now. */
+    boolean queueAgain(Pin pin, @Nullable TrackRow row, boolean requested) {
+        boolean first = row == null || row.phase() == TrackRow.Phase.LOST;
+        OperationTable.Outcome outcome = queue(pin, row, requested || first);
+        if (outcome == OperationTable.Outcome.QUEUED && row == null) {
+            deferred.updateAndGet(number -> Math.max(number - 1, 0));
+        }
+        return outcome == OperationTable.Outcome.QUEUED || outcome == OperationTable.Outcome.DEFERRED;
+    }
+
+    /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
+    private void defer(Cid cid, @Nullable TrackRow row) {
+        if (row == null) {
+            results.report(cid, TrackerStatus.PIN_QUEUED, 0);
+        } else {
+            results.forget(cid, TrackerStatus.PIN_QUEUED);
+        }
+        deferred.incrementAndGet();
+        dependencies.workLeft.run();
+    }
+
+    /** Resets the count of deferred pins, because the catch-up has ended or everything is queued again. */
+    void resetDeferred() {
+        deferred.set(0);
+    }
+
+    void begun() {
+        figures.begun();
+    }
+
+    /** Records the result of an operation; returns whether the pin is complete now. */
+    boolean ended(TrackerOperation operation, Pin pin, @Nullable Throwable failure) {
+        Cid cid = operation.cid();
+        if (!operation.equals(operations.get(cid))) {
+            return false; // an opposing operation replaced this one
+        }
+        if (failure == null) {
+            figures.succeeded();
+            results.put(cid, TrackRow.pinned(clock.millis()));
+        } else {
+            figures.failed();
+            String text = PinErrors.text(failure);
+            PinFailurePolicy policy = dependencies.failurePolicy.now();
+            text = policy == null ? text : policy.review(pin, text, operation.attempts());
+            dependencies.failures.failed("pinning", cid, operation.attempts(), text);
+            failed(cid, operation.attempts(), operation.priority(), text);
+        }
+        operations.end(operation);
+        return failure == null;
+    }
+
+    private void failed(Cid cid, int attempts, boolean priority, String error) {
+        dependencies.failed.accept(
+                cid, new TrackRow(TrackRow.Phase.PIN_ERROR, attempts, priority, clock.millis(), error));
+    }
+
+    /** The number of queued pins, including those that are not in memory. Any thread. */
+    int queued() {
+        return operations.queuedPins() + deferred.get();
+    }
+
+    /** The tracker's metrics, with the given numbers of running pins and retained copies. Any thread. */
+    List<Figure> figures(int running, long retained) {
+        return figures.now(queued(), operations.longestWait(clock.instant()), running, errors(), retained);
+    }
+
+    /** The problems of failed pins and of a stuck queue. Any thread. */
+    List<Problem> problems() {
+        return problems.check(queued(), errors(), figures.done());
+    }
+
+    private long errors() {
+        return dependencies.rows.count(TrackRow.Phase.PIN_ERROR);
+    }
+}
