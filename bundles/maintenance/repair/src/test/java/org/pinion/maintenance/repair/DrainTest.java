@@ -154,6 +154,26 @@ class DrainTest {
     }
 
     @Test
+    void aPeerOnWhichAPinHasFailedGetsItAgainIfNoOtherPeerCan() {
+        cluster.start(3);
+        cluster.peer(0).failure = "context deadline exceeded";
+        cluster.peer(0).freeSpace *= 2;
+        Cid cid = cluster.pin(1, 1, 2);
+        cluster.run(Duration.ofSeconds(10));
+        drain(2);
+        cluster.runUntil(MINUTE, () -> isSafe(2));
+        cluster.run(Duration.ofSeconds(2));
+        assertThat(cluster.peer(1).allocations(cid)).containsExactly(1);
+
+        cluster.peer(0).failure = "";
+        drain(1);
+
+        cluster.runUntil(MINUTE, () -> isSafe(1));
+        cluster.run(Duration.ofSeconds(2));
+        assertThat(cluster.peer(1).allocations(cid)).containsExactly(0);
+    }
+
+    @Test
     void aDrainWaitsOutAPartitionThatCutsThePeerOff() {
         cluster.start(3).pins(30, 2);
         drain(2);

@@ -120,19 +120,42 @@ public final class MoveScheduler {
     public boolean hasTarget(Pin pin) {
         List<PeerId> holders =
                 pin.allocations().stream().filter(cluster.get()::isSettled).toList();
-        return !view().choose(pin, holders, avoided(pin), 1, parts.size(pin.cid()))
+        long bytes = parts.size(pin.cid());
+        return !view().choose(pin, holders, avoided(pin, holders, 1, bytes), 1, bytes)
                 .isEmpty();
     }
 
     /** The peers that get no new copy of a pin, as a new set. */
     Set<PeerId> avoided(Pin pin) {
-        ClusterSnapshot now = cluster.get();
-        List<PeerId> candidates = view().candidates();
-        Set<PeerId> avoided = failures.avoided(pin.cid(), candidates);
-        avoided.addAll(pin.allocations());
-        avoided.addAll(now.flapping());
-        candidates.stream().filter(peer -> !now.isSettled(peer)).forEach(avoided::add);
+        Set<PeerId> avoided = unavailable(pin);
+        view().candidates().stream()
+                .filter(peer -> failures.hasFailed(pin.cid(), peer))
+                .forEach(avoided::add);
         return avoided;
+    }
+
+    /**
+     * As {@link #avoided(Pin)}, for copies that a pin needs. Peers on which it has failed are the last resort, because the
+     * cause may have been a partition. A pin that is still allocated to such a peer stays there, and is not passed around.
+     */
+    Set<PeerId> avoided(Pin pin, List<PeerId> holders, int count, long bytes) {
+        Set<PeerId> avoided = avoided(pin);
+        Set<PeerId> unavailable = unavailable(pin);
+        boolean lastResort = !avoided.equals(unavailable)
+                && pin.allocations().stream()
+                        .noneMatch(peer -> cluster.get().isSettled(peer) && failures.hasFailed(pin.cid(), peer))
+                && view().choose(pin, holders, avoided, count, bytes).size() < count;
+        return lastResort ? unavailable : avoided;
+    }
+
+    private Set<PeerId> unavailable(Pin pin) {
+        ClusterSnapshot now = cluster.get();
+        Set<PeerId> unavailable = new HashSet<>(pin.allocations());
+        unavailable.addAll(now.flapping());
+        view().candidates().stream()
+                .filter(peer -> !now.isSettled(peer) || failures.isBanned(peer))
+                .forEach(unavailable::add);
+        return unavailable;
     }
 
     /** The peers that may not be given another copy before one of theirs has arrived. */

@@ -176,6 +176,9 @@ final class PinMove {
     /** Ends the fetches that have completed, failed or stalled. */
     private void review(Pin pin, CopySurvey survey, ClusterSnapshot cluster) {
         boolean hasCopy = survey.complete(pin.allocations()) > 0;
+        pin.allocations().stream()
+                .filter(holder -> survey.state(holder) == CopyState.COMPLETE)
+                .forEach(holder -> scheduler.failures.recovered(cid, holder));
         for (Fetch fetch : List.copyOf(fetches.values())) {
             fetch.state = survey.state(fetch.peer);
             if (pin.allocations().contains(fetch.peer) && isPending(fetch, cluster)) {
@@ -209,7 +212,7 @@ final class PinMove {
 
     private List<PeerId> choose(Pin pin, List<PeerId> holders, int count) {
         PlacementView view = scheduler.view();
-        Set<PeerId> avoided = scheduler.avoided(pin);
+        Set<PeerId> avoided = scheduler.avoided(pin, holders, count, bytes);
         List<PeerId> best = view.choose(pin, holders, avoided, count, bytes);
         if (!impatient || best.size() != 1) {
             return best;

@@ -15,12 +15,9 @@ package org.pinion.maintenance.repair.moves;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -30,7 +27,7 @@ import org.pinion.ipld.multiformats.PeerId;
  * another, and a pin that fits nowhere is not passed around. Not thread-safe.
  */
 final class TargetFailures {
-    /** How long a pin is not allocated again to a peer on which it failed. */
+    /** How long a pin avoids a peer on which it failed. */
     private static final Duration PIN_MEMORY = Duration.ofHours(1);
 
     private static final int MAX_REMEMBERED = 50_000;
@@ -85,19 +82,21 @@ final class TargetFailures {
         streaks.remove(peer);
     }
 
-    /** Those of the candidates that get no copy of a pin now, as a new set. */
-    Set<PeerId> avoided(Cid cid, List<PeerId> candidates) {
+    /** Notes that a peer has a complete copy after all. */
+    void recovered(Cid cid, PeerId peer) {
+        copies.remove(new Copy(cid, peer));
+    }
+
+    /** Whether a pin has failed on a peer lately. */
+    boolean hasFailed(Cid cid, PeerId peer) {
         expire();
-        long now = nanoTime.getAsLong();
-        Set<PeerId> avoided = new HashSet<>();
-        for (PeerId peer : candidates) {
-            Streak streak = streaks.get(peer);
-            if ((streak != null && streak.bannedUntilNanos - now > 0)
-                    || (!copies.isEmpty() && copies.containsKey(new Copy(cid, peer)))) {
-                avoided.add(peer);
-            }
-        }
-        return avoided;
+        return !copies.isEmpty() && copies.containsKey(new Copy(cid, peer));
+    }
+
+    /** Whether a peer gets no moves at all now. */
+    boolean isBanned(PeerId peer) {
+        Streak streak = streaks.get(peer);
+        return streak != null && streak.bannedUntilNanos - nanoTime.getAsLong() > 0;
     }
 
     private void expire() {
