@@ -37,7 +37,7 @@ class ClocksTest {
     Path folder;
 
     /** Of Debian's package libfaketime; FAKETIME_LIBRARY names it where it is only unpacked. */
-    private static Optional<Path> library() throws IOException {
+    static Optional<Path> library() throws IOException {
         String named = System.getenv("FAKETIME_LIBRARY");
         if (named != null) {
             return Optional.of(Path.of(named));
@@ -53,6 +53,14 @@ class ClocksTest {
         }
     }
 
+    /** Shifts the wall clock of a peer from its next start on; its monotonic clock stays as it is. */
+    static TestPeer shiftClock(TestPeer peer, Path library, String offset) {
+        return peer.with("LD_PRELOAD", library.toString())
+                .with("FAKETIME", offset)
+                .with("FAKETIME_DONT_FAKE_MONOTONIC", "1")
+                .with("FAKETIME_FORCE_MONOTONIC_FIX", "0");
+    }
+
     @Test
     void aPeerAnHourAheadIsNamedKeepsItsPinsAndDiesLikeAnyOther() throws Exception {
         Optional<Path> library = library();
@@ -63,12 +71,7 @@ class ClocksTest {
         try (TestCluster cluster = TestCluster.of(
                 3, folder, json -> json.withObject("/maintenance/repair").put("grace_period", "0s"))) {
             TestPeer here = cluster.peer(0);
-            TestPeer ahead = cluster.peer(2)
-                    .with("LD_PRELOAD", library.get().toString())
-                    .with("FAKETIME", "+1h")
-                    // only what is the time of day; waits go on as they are
-                    .with("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-                    .with("FAKETIME_FORCE_MONOTONIC_FIX", "0");
+            TestPeer ahead = shiftClock(cluster.peer(2), library.get(), "+1h");
             cluster.start();
             Await.until(
                     "the clock is named",
