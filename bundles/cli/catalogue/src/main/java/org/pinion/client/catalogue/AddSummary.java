@@ -16,6 +16,7 @@ package org.pinion.client.catalogue;
 import java.io.IOException;
 import org.pinion.client.ApiException;
 import org.pinion.client.TextRenderer;
+import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The lines with which {@code add} ends in a terminal: the root, its size and a link. */

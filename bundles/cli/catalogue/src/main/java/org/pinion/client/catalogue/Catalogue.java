@@ -24,6 +24,7 @@ public final class Catalogue {
             "peers", "List and remove peers; \"peers invite\" adds one",
             "pin", "Pin, unpin and list items of the shared pin set",
             "state", "Export, import and compact the pin set",
+            "import", "Take over the pins of a Kubo node or a pinning service",
             "config", "Inspect the settings of the peers",
             "health", "Show the health of the cluster",
             "ipfs", "Maintain the IPFS nodes of the peers");
@@ -40,6 +41,7 @@ public final class Catalogue {
             "recover",
             "sync",
             "state",
+            "import",
             "config",
             "follower-template",
             "version",
@@ -72,6 +74,7 @@ public final class Catalogue {
             case "pin" -> PinCommands.all();
             case "status", "recover", "sync" -> StatusCommands.all();
             case "state" -> StateCommands.all();
+            case "import" -> ImportCommands.all();
             case "health", "ipfs" -> HealthCommands.all();
             case "add" -> List.of(AddCommand.command());
             case "ls", "cat", "get" -> ContentCommands.all();

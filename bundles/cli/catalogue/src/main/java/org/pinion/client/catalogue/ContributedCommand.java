@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClusterClient;
+import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.spi.endpoint.Parameter;
 
 /** Runs a {@link ContributedCommand}: builds the request from the command line and prints the response. */

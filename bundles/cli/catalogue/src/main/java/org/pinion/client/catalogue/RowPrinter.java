@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import org.pinion.client.TerminalText;
 import org.pinion.client.TextRenderer;
 import org.pinion.client.TextTable;
+import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointCommand.Column;

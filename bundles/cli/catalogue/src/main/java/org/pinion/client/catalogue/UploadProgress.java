@@ -62,6 +62,16 @@ final class UploadProgress {
         skipped += bytes;
     }
 
+    /** As {@link #tick()}, for work in several phases, of which only some upload. */
+    synchronized void tick(String phase) {
+        long now = nanoTime.getAsLong();
+        if (now - painted >= PAINT_NANOS) {
+            painted = now;
+            long bytes = done.getAsLong();
+            paint(bytes == 0 ? phase : phase + ", " + line(bytes, total, Duration.ofNanos(now - started)));
+        }
+    }
+
     /** Removes the line, so that output can be printed. */
     synchronized void clear() {
         if (width > 0) {

@@ -35,15 +35,15 @@ import picocli.CommandLine.ParentCommand;
 /** Commands on the configuration. */
 @Command(
         name = "config",
-        header = "Checks and shows the configuration",
-        subcommands = {ConfigCommand.Check.class, ConfigCommand.Show.class})
+        header = "Checks, shows and changes the configuration",
+        subcommands = {ConfigCommand.Check.class, ConfigCommand.Show.class, SwitchToEmbeddedCommand.class})
 final class ConfigCommand {
     /** What a start refuses, and other commands do not, counts too. */
     private static final Map<String, String> AS_DAEMON = Map.of("pinion.daemon", "true");
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
-    private ServiceCommand program;
+    ServiceCommand program;
 
     /** Prints what counts. */
     @Command(

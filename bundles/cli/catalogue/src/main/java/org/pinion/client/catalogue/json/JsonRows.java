@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.catalogue;
+package org.pinion.client.catalogue.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -39,7 +39,7 @@ import org.pinion.client.ApiException;
  * Reads a response of unknown shape one value at a time, as maps, lists, strings and literals. Only one value is in memory. For
  * one thread.
  */
-final class JsonRows implements Closeable {
+public final class JsonRows implements Closeable {
     private static final JsonFactory JSON = new JsonFactory();
     private static final Literal NULL = new Literal("null");
 
@@ -59,7 +59,7 @@ final class JsonRows implements Closeable {
      * @param maxRowBytes reading fails for a row that is longer by more than the parser's buffer
      * @param beforeRead runs before each read that may block
      */
-    JsonRows(InputStream response, boolean splitArrays, int maxRowBytes, Runnable beforeRead) {
+    public JsonRows(InputStream response, boolean splitArrays, int maxRowBytes, Runnable beforeRead) {
         this.splitArrays = splitArrays;
         this.body = new FilterInputStream(response) {
             @Override
@@ -76,7 +76,7 @@ final class JsonRows implements Closeable {
     }
 
     /** Moves to the next row; false at the end of the response. */
-    boolean next() throws IOException {
+    public boolean next() throws IOException {
         if (parser == null) {
             parser = JSON.createParser(body);
         }
@@ -94,7 +94,7 @@ final class JsonRows implements Closeable {
         return false;
     }
 
-    Object row() {
+    public Object row() {
         return row;
     }
 
@@ -124,30 +124,31 @@ final class JsonRows implements Closeable {
     }
 
     /** The failure for a response that could not be read, with the code of a request that got no usable response. */
-    static ApiException unusable(String request, IOException e) {
+    public static ApiException unusable(String request, IOException e) {
         String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
         return new ApiException("the response to " + request + " cannot be used: " + reason, e);
     }
 
     /** The items of an array in a field; none if the field is missing. */
-    static List<?> items(Object value, String field) {
+    public static List<?> items(Object value, String field) {
         return field(value, field) instanceof List<?> items ? items : List.of();
     }
 
     /** The text of a field, named by its keys joined with dots; empty if it is missing or null. */
-    static String text(Object value, String field) {
+    public static String text(Object value, String field) {
         return text(field(value, field));
     }
 
     /** A value as text: a string without quotes, an array separated by commas, an object as JSON, and null as nothing. */
-    static String text(Object value) {
+    public static String text(Object value) {
         if (value instanceof List<?> items) {
             return items.stream().map(JsonRows::text).collect(Collectors.joining(", "));
         }
         return value instanceof String text ? text : value.equals(NULL) ? "" : json(value, false);
     }
 
-    private static Object field(Object value, String name) {
+    /** The value of a field, named by its keys joined with dots. */
+    public static Object field(Object value, String name) {
         if (!(value instanceof Map<?, ?> fields)) {
             return NULL;
         }
@@ -161,7 +162,7 @@ final class JsonRows implements Closeable {
     }
 
     /** A value as JSON, on one line or indented as the built-in commands do. */
-    static String json(Object value, boolean indented) {
+    public static String json(Object value, boolean indented) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
             if (indented) {
@@ -197,6 +198,8 @@ final class JsonRows implements Closeable {
             out.writeEndArray();
         } else if (value instanceof Literal literal) {
             out.writeRawValue(literal.json());
+        } else if (value instanceof Long number) {
+            out.writeNumber(number);
         } else {
             out.writeString(value.toString());
         }
