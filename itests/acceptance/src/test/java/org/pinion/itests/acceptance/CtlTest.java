@@ -65,6 +65,7 @@ class CtlTest {
             "state compact --dry-run|would prune: ",
             "state export --file FILE|",
             "state import --replace FILE|unchanged: ",
+            "import kubo --dry-run NODE|present CID",
             "status --filter pinned,error|PINNED",
             "recover CID|CID",
             "sync CID|CID",
@@ -85,6 +86,7 @@ class CtlTest {
 
     private static TestPeer peer;
     private static String libp2p = "";
+    private static String node = "";
 
     @BeforeAll
     static void startOnePeerWithAllListeners() throws IOException {
@@ -95,6 +97,7 @@ class CtlTest {
                 new ObjectMapper().readTree(own.resolve("identity.json").toFile());
         String at = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
         libp2p = at + "/p2p/" + identity.path("id").asText();
+        node = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
         peer = new TestPeer("peer", folder.resolve("peer"))
                 .init(TestCluster.SECRET, json -> {
                     ObjectNode api = (ObjectNode) json.at("/api/restapi");
@@ -103,6 +106,7 @@ class CtlTest {
                     api.set("id", identity.get("id"));
                     api.set("private_key", identity.get("private_key"));
                     api.putArray("libp2p_listen_multiaddress").add(at);
+                    json.withObject("/api/kuborpc").put("listen_multiaddress", node);
                 })
                 .start();
     }
@@ -242,6 +246,7 @@ class CtlTest {
             String[] parts = each.split("\\|", 2);
             String line = parts[0].replace("PEER", peer.id())
                     .replace("FILE", file.toString())
+                    .replace("NODE", node)
                     .replace("CID", CID);
             Program.Result result = peer.ctl(line.split(" "));
             // crdt cannot remove peers, and has no leader; a peer does not differ from itself
@@ -249,7 +254,7 @@ class CtlTest {
                     .as(line + "\n" + result.out() + result.err())
                     .isEqualTo(line.matches("peers rm .*|config diff .*|health raft") ? 2 : 0);
             assertThat(result.out()).as(line).contains(parts[1].replace("CID", CID));
-            run.add(parts[0].replaceFirst("^((peers|pin|state|config|health|ipfs) )?([a-z]+).*", "$1$3"));
+            run.add(parts[0].replaceFirst("^((peers|pin|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
         }
         Set<String> listed = new TreeSet<>();
         Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/reference/ctl.md")));

@@ -110,7 +110,8 @@ class ImportTest {
                     .contains("status 401", "PINNING_SERVICE_TOKEN");
             // A peer names only public addresses as delegates.
             String node = service.ctlJson("id").at("/ipfs/addresses/0").asText();
-            Program.Result first = peer.ctl("import", "pinning-service", "--token-file", tokenFile, "--origins", node, url);
+            Program.Result first =
+                    peer.ctl("import", "pinning-service", "--token-file", tokenFile, "--origins", node, url);
 
             assertThat(first.exitCode()).as(first.toString()).isEqualTo(1);
             assertThat(first.out())

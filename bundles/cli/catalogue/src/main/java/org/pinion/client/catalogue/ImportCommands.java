@@ -16,7 +16,6 @@ package org.pinion.client.catalogue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,7 +153,9 @@ final class ImportCommands {
         if (waitTimeout.isNegative()) {
             throw call.unusable("wait-timeout", "it must not be negative");
         }
-        PinOptions options = PinFlags.read(call, text -> call.peer(text, "decoding allocations")).origins(origins(call)).build();
+        PinOptions options = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
+                .origins(origins(call))
+                .build();
         return new PinImport.Settings(options, call.flag("dry-run"), concurrency, waitTimeout);
     }
 
@@ -164,7 +165,9 @@ final class ImportCommands {
         }
         List<Multiaddr> origins;
         try {
-            origins = Stream.of(call.option("origins").split(",", -1)).map(Multiaddr::parse).toList();
+            origins = Stream.of(call.option("origins").split(",", -1))
+                    .map(Multiaddr::parse)
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw call.unusable("origins", e.getMessage());
         }

@@ -55,7 +55,9 @@ record SourcePin(Cid cid, Kind kind, String name, Map<String, String> metadata, 
                 .name(name.isEmpty() ? requested.name() : name)
                 .mode(kind == Kind.DIRECT ? PinMode.DIRECT : PinMode.RECURSIVE)
                 .metadata(merged)
-                .origins(Stream.concat(requested.origins().stream(), origins.stream()).distinct().toList())
+                .origins(Stream.concat(requested.origins().stream(), origins.stream())
+                        .distinct()
+                        .toList())
                 .build();
     }
 
