@@ -15,6 +15,7 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -53,15 +54,15 @@ final class ConsoleLayout {
 
     /** Opens all disclosures, and fails if anything overflows or lacks a name. It leaves the desktop's width. */
     static void assertFits(Browser browser, String view) {
+        List<String> faults = new ArrayList<>();
         for (int width : List.of(360, 1360)) {
             browser.driver()
                     .executeCdpCommand(
                             "Emulation.setDeviceMetricsOverride",
                             Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
             browser.run("document.querySelectorAll('details').forEach((one) => one.open = true)");
-            assertThat((List<?>) browser.run(FAULTS))
-                    .as(view + " at " + width + " px")
-                    .isEmpty();
+            ((List<?>) browser.run(FAULTS)).forEach(fault -> faults.add("at " + width + " px, " + fault));
         }
+        assertThat(faults).as(view).isEmpty();
     }
 }

@@ -92,7 +92,6 @@ class ConsoleOperationsTest {
         browser.show("maintenance/storage");
         press("Show plan");
         browser.awaitText("dialog", "0 moves");
-        ConsoleLayout.assertFits(browser, "the plan");
         press("Close");
         pressAndConfirm("Rebalance");
         browser.awaitText("[aria-label=Rebalance] .badge", "held");
@@ -254,6 +253,10 @@ class ConsoleOperationsTest {
         assertView("maintenance/scrub", "unknown");
         press("Start scrub");
         browser.awaitText(".toast.bad", DOOMED);
+        browser.show("maintenance/storage");
+        press("Show plan");
+        browser.awaitText("dialog", "Capacity");
+        ConsoleLayout.assertFits(browser, "the plan");
     }
 
     private static void assertView(String view, String text) {
@@ -290,7 +293,8 @@ class ConsoleOperationsTest {
         browser.open(first.apiPort(), "peers");
         browser.awaitText(card(DOOMED), "unreachable");
         assertThat(browser.find(".cards").getText()).doesNotContain("Raft leader");
-        pressAndConfirm("Retire");
+        click(card(DOOMED) + " .actions button");
+        click("dialog footer .danger");
         browser.awaitText(card(DOOMED), "retired");
     }
 
