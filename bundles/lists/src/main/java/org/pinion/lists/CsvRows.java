@@ -127,7 +127,7 @@ final class CsvRows {
     /** Empty rows, comments, and the headings of a second file that was appended. */
     private boolean isFiller(List<String> cells) {
         return cells.stream().allMatch(String::isBlank)
-                || (cells.get(0).startsWith("#")
+                || (TextLines.isComment(cells.get(0))
                         && !CsvLayout.isReference(cells, layout.cidColumn())
                         && cells.size() <= Math.max(1, layout.cidColumn()))
                 || (cells.size() == fields.size()

@@ -21,7 +21,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -162,9 +161,7 @@ final class ListRecord {
         }
         Value cid = values.get(ListField.CID);
         // Pinata nests the name and the metadata in an object of that name.
-        if (cid != null
-                && cid.key.equals("ipfs_pin_hash")
-                && Set.of("name", "keyvalues").containsAll(object.keySet())) {
+        if (cid != null && cid.key.equals("ipfs_pin_hash")) {
             if (object.get("name") instanceof String name) {
                 options.name(name);
             }

@@ -83,7 +83,7 @@ public final class PinListReader {
         for (ListText.Line line = lookAhead(); line != null; line = lookAhead()) {
             String stripped = TextLines.strip(line.text());
             if (stripped.startsWith("{") || JSON_ARRAY.matcher(stripped).matches()) {
-                readJson(line, stripped, preamble.stream().allMatch(before -> isComment(before.text())));
+                readJson(line, stripped, preamble.stream().allMatch(before -> TextLines.isComment(before.text())));
                 return;
             }
             if (line.isTooLong()) {
@@ -143,7 +143,9 @@ public final class PinListReader {
         long headingLine = layout == null ? 0 : layout.headingLine();
         long lastSkipped = headingLine;
         for (ListText.Line line : preamble) {
-            if (line.number() < headingLine && ContentReferences.resemblesCid(line.text()) && !isComment(line.text())) {
+            if (line.number() < headingLine
+                    && ContentReferences.resemblesCid(line.text())
+                    && !TextLines.isComment(line.text())) {
                 notes.add("the lines above the headings in line " + headingLine + " were ignored");
             } else if (CsvLayout.isDeclaration(line.text()) && line.equals(preamble.get(0))) {
                 lastSkipped = Math.max(lastSkipped, line.number());
@@ -167,13 +169,9 @@ public final class PinListReader {
                     || stripped.startsWith("[")
                     || (quotesAreJson && stripped.startsWith("\""))) {
                 json.readLine(line.number(), stripped);
-            } else if (!stripped.isEmpty() && !stripped.equals("\"\"") && !isComment(stripped)) {
+            } else if (!stripped.isEmpty() && !stripped.equals("\"\"") && !TextLines.isComment(stripped)) {
                 listener.accept(TextLines.read(line.number(), stripped, clock.instant()));
             }
         }
-    }
-
-    private static boolean isComment(String line) {
-        return line.startsWith("#") || line.startsWith("//");
     }
 }

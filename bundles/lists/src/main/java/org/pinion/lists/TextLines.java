@@ -30,6 +30,7 @@ final class TextLines {
             "\\| (.*) \\| ((?:[A-Z]+-)?PIN)(-DIRECT)? \\| Repl\\. Factor: (-1|[0-9]+)(?:--([0-9]+))? \\|.*",
             Pattern.DOTALL);
 
+    private static final Pattern TERMINAL_COLOURS = Pattern.compile("\\e\\[[0-9;]*m");
     private static final Pattern WORD_SEPARATORS = Pattern.compile("[\\h,;]+");
 
     private TextLines() {}
@@ -40,6 +41,11 @@ final class TextLines {
         String rest = strip(text.substring(end));
         return (KUBO.matcher(rest).matches() || CLUSTER.matcher(rest).matches())
                 && ContentReferences.isReference(text.substring(0, end));
+    }
+
+    /** Whether a line is a comment, or the fence of a code block that was copied with the list. */
+    static boolean isComment(String line) {
+        return line.startsWith("#") || line.startsWith("//") || line.startsWith("```");
     }
 
     /** Whether a stripped line begins with a reference to content. */
@@ -88,8 +94,11 @@ final class TextLines {
                 && WORD_SEPARATORS.splitAsStream(text).anyMatch(ContentReferences::isReference);
     }
 
-    /** A text without the blanks around it, including non-breaking ones and the end-of-file character of DOS. */
-    static String strip(String text) {
+    /** A text without terminal colours and the blanks around it, including non-breaking ones, NUL padding and the end-of-file character of DOS. */
+    static String strip(String written) {
+        String text = written.indexOf('\u001b') < 0
+                ? written
+                : TERMINAL_COLOURS.matcher(written).replaceAll("");
         int from = 0;
         int to = text.length();
         while (from < to && isBlank(text.charAt(from))) {
@@ -110,7 +119,7 @@ final class TextLines {
     }
 
     private static boolean isBlank(char c) {
-        return c == '\t' || c == 0x1a || c == '\u200b' || Character.isSpaceChar(c);
+        return c == '\t' || c == 0 || c == 0x1a || c == '\u200b' || Character.isSpaceChar(c);
     }
 
     private static void put(ListRecord record, String key, @Nullable String value) {

@@ -29,7 +29,7 @@ class JsonListTest {
     @ValueSource(
             strings = {
                 "{'Keys':{'$A':{'Type':'recursive','Name':'a'},'$B':{'Type':'recursive','Name':''}}}",
-                "[{'ipfs_pin_hash':'$A','metadata':{'name':'a'}},{'ipfs_pin_hash':'$B','metadata':{'name':null}}]",
+                "[{'ipfs_pin_hash':'$A','metadata':{'name':'a','more':1}},{'ipfs_pin_hash':'$B','metadata':{'name':null}}]",
                 "{'count':2,'results':[{'requestid':'1','pin':{'cid':'$A','name':'a'}},{'pin':{'cid':'$B'}}]}",
                 "{'data':{'files':[{'cid':'$A','name':'a','type':'image/png'},'ipfs://$B',]}}",
                 "[{'cid':{'/':'$A'},'name':'a','type':2},{'/':'$B'}]",

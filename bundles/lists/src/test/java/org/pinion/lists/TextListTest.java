@@ -88,6 +88,12 @@ class TextListTest {
     }
 
     @Test
+    void whatTerminalsAndChatsAddIsIgnored() throws IOException {
+        assertThat(read("```\n\u001b[32m$A\u001b[0m recursive a\0\n```")).containsExactly("2 $A a");
+        assertThat(read("```csv\nname,cid\na,$A\n```")).containsExactly("3 $A a");
+    }
+
+    @Test
     void anEmptyListHasNoItems() throws IOException {
         assertThat(read("")).isEmpty();
         assertThat(read("\ufeff\r\n \n")).isEmpty();

@@ -101,9 +101,7 @@ final class BulkPipeline {
             try {
                 cid = await(pending);
             } catch (ExecutionException e) {
-                ClusterException cause = ClusterException.of(e);
-                outcome.completeExceptionally(new ClusterException(
-                        cause.code(), "cannot resolve " + entry.path() + ": " + cause.getMessage(), cause));
+                outcome.completeExceptionally(ClusterException.of(e));
             }
             if (cid != null) {
                 outcome = start(entry, cid);
