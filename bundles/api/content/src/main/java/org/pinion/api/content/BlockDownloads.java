@@ -122,8 +122,14 @@ final class BlockDownloads implements AutoCloseable {
                     download, () -> BlockQueries.download(services.queries().get(), member.peer(), cid, timeout)));
         } else if (location == BlockLocation.Node.STORAGE) {
             submit(new Job(download, () -> services.readStored(cid)));
-        } else {
+        } else if (services.blockstore().now() != null) {
             fetchFromNetwork(download, cid);
+        } else {
+            // Each search in Kubo occupies one of the connector's threads, which status checks need too.
+            submit(new Job(download, () -> {
+                fetchFromNetwork(download, cid);
+                return download.exceptionally(failure -> null).join();
+            }));
         }
         return download;
     }

@@ -278,11 +278,16 @@ final class BlockCalls {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A block's bytes, checked. */
-    byte[] get(Cid cid) {
+    /** A block's bytes, checked. Cancelling {@code caller} ends Kubo's search, and frees this thread. */
+    byte[] get(Cid cid, CompletableFuture<?> caller) {
         String command = KuboRpc.command("block/get", "arg", cid.toString());
-        try (KuboRpc.Call call = rpc.call(command, settings.requestTimeout());
-                InputStream in = call.body()) {
+        try (KuboRpc.Call call = rpc.call(command, settings.requestTimeout())) {
+            caller.whenComplete((block, failure) -> {
+                if (caller.isCancelled()) {
+                    call.abort(new ClusterException(ErrorCode.UNAVAILABLE, command + " was cancelled"));
+                }
+            });
+            InputStream in = call.body();
             ByteArrayOutputStream data = new ByteArrayOutputStream();
             byte[] buffer = new byte[16 << 10];
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {

@@ -356,7 +356,8 @@ public final class IpfsHttp
 
     @Override
     public CompletableFuture<byte[]> getBlock(Cid cid) {
-        return call(() -> calls.blocks.get(cid));
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        return callers.call(BUSY, result, () -> calls.blocks.get(cid, result));
     }
 
     @Override
