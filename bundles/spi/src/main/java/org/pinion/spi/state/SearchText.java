@@ -17,7 +17,6 @@ import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multibase;
@@ -28,13 +27,18 @@ import org.pinion.spi.Pin;
  * printed, and the pin of a whole CID in any version and base. Immutable.
  */
 public final class SearchText {
+    private static final int CID_V0_CHARS = 46;
+    private static final char FIRST_HANGUL_JAMO = 0x1100;
+    private static final char LAST_HANGUL_JAMO = 0x11ff;
+
+    /** Stands for a character that cannot be folded by itself. */
+    private static final char NEEDS_CONTEXT = 0;
+
+    /** The folded Latin, Greek and Cyrillic characters, because a search folds every name in the pin set. */
+    private static final char[] FOLDED = foldedBelow(0x530);
+
     /** Matches every pin. */
     public static final SearchText ANY = new SearchText("");
-
-    private static final int CID_V0_CHARS = 46;
-
-    /** No letter below the combining diacritical marks changes when it is composed. */
-    private static final char FIRST_COMBINING = 0x300;
 
     private final String text;
     private final String folded;
@@ -96,23 +100,46 @@ public final class SearchText {
 
     /** A text in the form in which names are compared: in one case, and with accents composed. */
     public static String fold(String text) {
-        boolean ascii = true;
-        boolean composable = false;
-        for (int i = 0; i < text.length(); i++) {
-            char letter = text.charAt(i);
-            ascii &= letter < 0x80;
-            composable |= letter >= FIRST_COMBINING;
+        char[] letters = text.toCharArray();
+        for (int i = 0; i < letters.length; i++) {
+            char letter = letters[i];
+            letters[i] = letter < FOLDED.length ? FOLDED[letter] : foldAlone(letter);
+            if (letters[i] == NEEDS_CONTEXT) {
+                return foldComposed(Normalizer.normalize(text, Normalizer.Form.NFC));
+            }
         }
-        if (ascii) {
-            return text.toLowerCase(Locale.ROOT);
+        return new String(letters);
+    }
+
+    private static char[] foldedBelow(int end) {
+        char[] table = new char[end];
+        for (int letter = 0; letter < end; letter++) {
+            table[letter] = foldAlone((char) letter);
         }
-        String composed = composable ? Normalizer.normalize(text, Normalizer.Form.NFC) : text;
+        return table;
+    }
+
+    private static char foldAlone(char letter) {
+        int type = Character.getType(letter);
+        boolean combines = type == Character.NON_SPACING_MARK
+                || type == Character.COMBINING_SPACING_MARK
+                || type == Character.SURROGATE
+                || (letter >= FIRST_HANGUL_JAMO && letter <= LAST_HANGUL_JAMO);
+        int lower = lowerCase(letter);
+        return combines || lower == 'ß' ? NEEDS_CONTEXT : (char) lower;
+    }
+
+    /** The detour unites letters that share a capital, such as the two Greek sigmas. */
+    private static int lowerCase(int letter) {
+        return Character.toLowerCase(Character.toUpperCase(letter));
+    }
+
+    private static String foldComposed(String composed) {
         StringBuilder folded = new StringBuilder(composed.length());
         for (int i = 0; i < composed.length(); ) {
             int letter = composed.codePointAt(i);
             i += Character.charCount(letter);
-            // The detour unites letters that share a capital, such as the two Greek sigmas.
-            int lower = Character.toLowerCase(Character.toUpperCase(letter));
+            int lower = lowerCase(letter);
             if (lower == 'ß') {
                 folded.append("ss");
             } else {

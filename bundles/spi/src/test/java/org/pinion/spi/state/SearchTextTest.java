@@ -15,6 +15,7 @@ package org.pinion.spi.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,8 @@ class SearchTextTest {
         assertThat(finds("ΟΔΟΣ", "οδος")).isTrue();
         assertThat(finds("istanbul", "İSTANBUL")).isTrue();
         assertThat(finds("CAFÉ", "cafe\u0301.jpg")).isTrue();
+        assertThat(finds("사진", Normalizer.normalize("내 사진", Normalizer.Form.NFD)))
+                .isTrue();
         assertThat(finds("", "")).isTrue();
         assertThat(finds("web site", "Company website")).isFalse();
         assertThat(finds("w.b", "web")).isFalse();
