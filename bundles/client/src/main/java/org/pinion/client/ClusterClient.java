@@ -47,6 +47,7 @@ import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.SearchText;
 
 /**
  * The REST API as methods. Every method blocks; several threads may use one client, except that {@link #offsets} belongs
@@ -183,6 +184,12 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
     @Override
     public Cursor<Pin> allocations(PinQuery query) {
         return allocations(query, Page.ALL);
+    }
+
+    /** Pins that meet conditions and match a search. A peer that cannot search sends all pins, which are filtered here. */
+    public Cursor<Pin> search(PinQuery query, SearchText text) {
+        return http.stream("GET", "/allocations?" + Queries.of(query, text), PinRecords::pin)
+                .filter(pin -> query.matches(pin) && text.matches(pin));
     }
 
     /**

@@ -28,6 +28,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.adder.AddAttributes;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.SearchText;
 
 /** Options as query parameters, with the names and the order of the reference's client. */
 final class Queries {
@@ -150,6 +151,13 @@ final class Queries {
         if (page.limit() > 0) {
             add(out, "limit", Integer.toString(page.limit()));
         }
+        return out.toString();
+    }
+
+    /** Conditions and a search. */
+    static String of(PinQuery query, SearchText text) {
+        StringBuilder out = new StringBuilder(of(query, Page.ALL));
+        add(out, "search", text.text());
         return out.toString();
     }
 

@@ -21,6 +21,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.SearchText;
 
 /**
  * Pins and statuses with their sizes. Every method blocks, and the caller closes a cursor. A peer of IPFS Cluster reports every
@@ -41,6 +42,12 @@ public final class SizeCalls {
     /** The pins that meet the conditions, in the order of their CIDs. */
     public Cursor<Sized<Pin>> allocations(PinQuery query) {
         return http.stream("GET", "/allocations?size=true" + conditions(query), PinRecords::sizedPin);
+    }
+
+    /** As {@link ClusterClient#search}, with sizes. */
+    public Cursor<Sized<Pin>> search(PinQuery query, SearchText text) {
+        return http.stream("GET", "/allocations?size=true&" + Queries.of(query, text), PinRecords::sizedPin)
+                .filter(pin -> query.matches(pin.item()) && text.matches(pin.item()));
     }
 
     /** The status of one CID, with the progress of the peers that are fetching it. */

@@ -38,6 +38,7 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.SearchText;
 
 /** The pin set. */
 final class PinCommands {
@@ -176,6 +177,8 @@ final class PinCommands {
         options.add(Option.text("all", "comma-separated types: all, pin, meta-pin, clusterdag-pin, shard-pin", "filter")
                 .such(TYPES));
         options.add(named());
+        options.add(Option.text(
+                "", "list only the pins whose name contains this in any case, or whose CID starts with it", "search"));
         options.add(Option.flag("show the size of each pin", SizeListings.SIZE));
         options.addAll(ListFormat.options("added", "cid", "expires", "name", SizeListings.SIZE, "type"));
         return new Command<>(
@@ -184,12 +187,13 @@ final class PinCommands {
                 "List the pin set, or one pin",
                 """
                 Lists what the cluster should keep, and on which peers; status shows what the peers have actually \
-                pinned. --filter and --name apply only without a CID. The types are pin (ordinary pins), meta-pin \
+                pinned. --filter, --name and --search apply only without a CID. The types are pin (ordinary pins), meta-pin \
                 (sharded pins), and clusterdag-pin and shard-pin (the parts of sharded pins).
                 """,
                 List.of(
                         Example.of("{} --filter pin --sort added --reverse", "lists the ordinary pins, newest first"),
-                        Example.of("{} --name photos", "lists the pins with that name")),
+                        Example.of("{} --name photos", "lists the pins with that name"),
+                        Example.of("{} --search website", "finds pins by a part of their name")),
                 options,
                 PinCommands::list);
     }
@@ -205,9 +209,25 @@ final class PinCommands {
             format.show(call, SizeListings.calls(call).allocation(call.cid(0)));
             return;
         }
+        PinQuery query = query(call);
+        format.showAll(
+                call,
+                call.given("search")
+                        ? SizeListings.calls(call).search(query, SearchText.of(call.option("search")))
+                        : SizeListings.calls(call).allocations(query).filter(pin -> query.matches(pin.item())));
+    }
+
+    private static PinQuery query(CommandRun call) {
         PinQuery types = PinQuery.ALL.withTypes(types(call));
-        PinQuery query = call.given("name") ? types.withName(call.option("name")) : types;
-        format.showAll(call, SizeListings.calls(call).allocations(query).filter(pin -> query.matches(pin.item())));
+        return call.given("name") ? types.withName(call.option("name")) : types;
+    }
+
+    private static Cursor<Pin> search(CommandRun call) {
+        PinQuery query = query(call);
+        SearchText text = SearchText.of(call.option("search"));
+        return call instanceof ClientRun run
+                ? run.client().search(query, text)
+                : call.pins().allocations(query).filter(pin -> query.matches(pin) && text.matches(pin));
     }
 
     private static void list(CommandRun call) {
@@ -220,8 +240,10 @@ final class PinCommands {
             return;
         }
         Set<PinType> types = types(call);
-        if (call.given("name")) {
-            PinQuery query = PinQuery.ALL.withName(call.option("name")).withTypes(types);
+        if (call.given("search")) {
+            listing(call).showAll(call, search(call));
+        } else if (call.given("name")) {
+            PinQuery query = query(call);
             // a peer of the reference gives all
             Cursor<Pin> found = call.pins().allocations(query).filter(query::matches);
             listing(call).showAll(call, found);

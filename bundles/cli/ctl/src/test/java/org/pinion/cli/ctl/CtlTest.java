@@ -58,6 +58,18 @@ class CtlTest {
                 + "\"}\n";
     }
 
+    @Test
+    void searchIsSentToThePeerAndAppliedToAPeerThatIgnoresIt() {
+        bench.answer("GET /allocations", pin(CID, "Company Website", NONE) + pin("bafkqaaa", "backup", NONE));
+
+        assertThat(bench.run("pin", "ls", "--search", "websITE")).isZero();
+        assertThat(bench.out).contains("Company Website").hasLineCount(1);
+        assertThat(bench.run("pin", "ls", "--size", "--search", "bafkq")).isZero();
+        assertThat(bench.out).contains("backup").hasLineCount(1);
+        assertThat(bench.requests)
+                .containsExactly("GET /allocations?search=websITE", "GET /allocations?size=true&search=bafkq");
+    }
+
     private static String status(String cid, String word) {
         return "{\"cid\":\"" + cid + "\",\"name\":\"n\",\"allocations\":[],\"origins\":[],\"created\":\"" + NONE
                 + "\",\"metadata\":null,\"peer_map\":{\"" + A + "\":{\"peername\":\"a\",\"status\":\"" + word
