@@ -49,6 +49,7 @@ public final class Bench {
             "join-mixed",
             "memory",
             "search",
+            "lists",
             "gc",
             "healing",
             "relay",
@@ -119,6 +120,7 @@ public final class Bench {
             case "join-mixed" -> new JoinBench(folder.resolve("join-mixed"), table).runMixed();
             case "memory" -> new MemoryBench(folder.resolve("memory"), table).run();
             case "search" -> new SearchBench(folder.resolve("search"), table).run();
+            case "lists" -> new ListBench(folder.resolve("lists"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
