@@ -15,6 +15,8 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +52,7 @@ class CrdtRunbooksTest {
     private NodeContent hello;
 
     @BeforeAll
-    void createTheFirstCluster(@TempDir Path folder) {
+    void createTheFirstCluster(@TempDir Path folder) throws IOException {
         a = new TestPeer("A", folder.resolve("A"));
         b = new TestPeer("B", folder.resolve("B"));
         c = new TestPeer("C", folder.resolve("C"));
@@ -58,26 +60,25 @@ class CrdtRunbooksTest {
         peers = List.of(a, b, c);
         runbook = new Runbook(peers);
 
-        ManualSection create = ManualSection.of(FIRST_CLUSTER, "Create the peers");
-        secret = runbook.run(create.block(0)).get(0).strip();
-        runbook.with("SECRET", secret).run(create.block(1));
-        int gateway = TestPeer.freePort();
-        c.with("CLUSTER_GATEWAY_HTTPLISTENMULTIADDRESS", "/ip4/127.0.0.1/tcp/" + gateway);
-        runbook.with("8080", Integer.toString(gateway));
-
-        ManualSection start = ManualSection.of(FIRST_CLUSTER, "Start them");
-        assertThat(runbook.run(start.block(0)).get(0).strip()).isEqualTo(a.id());
-        runbook.run(start.block(1));
+        runbook.run(FIRST_CLUSTER, "Start the first peer");
+        secret = new ObjectMapper()
+                .readTree(a.folder().resolve("service.json").toFile())
+                .at("/cluster/secret")
+                .asText();
+        ManualSection invite = ManualSection.of(FIRST_CLUSTER, "Invite the others");
+        List<String> steps = invite.block(0).lines().toList();
+        await("A can invite", () -> a.get("/invitations").status() < 300 ? "" : "not yet");
+        for (TestPeer invited : List.of(b, c)) {
+            new Runbook(List.of(a, invited))
+                    .with("INVITATION", runbook.run(steps.get(0)).get(0).strip())
+                    .run(String.join("\n", steps.subList(1, steps.size())));
+        }
         await("A lists three peers that see each other", () -> {
-            String listed = runbook.run(start.block(2)).get(0);
+            String listed = runbook.run(invite.block(1)).get(0);
             return listed.split("Sees 2 other peers", -1).length == 4 ? "" : listed;
         });
 
-        String printed = runbook.run(
-                        ManualSection.of(FIRST_CLUSTER, "Add a file").block(0))
-                .get(1);
-        assertThat(printed).matches("added \\w+ hello.txt\n");
-        hello = new NodeContent(printed.split(" ", -1)[1], "Hello, cluster\n");
+        hello = NodeContent.add(a, "Hello, cluster\n");
     }
 
     @AfterAll
@@ -99,16 +100,16 @@ class CrdtRunbooksTest {
     @Test
     @Order(2)
     void theFirstFileIsReadFromCWhileAIsDown() {
-        String status = runbook.with("CID", hello.cid())
-                .run(ManualSection.of(FIRST_CLUSTER, "Add a file").block(1))
-                .get(0);
+        hello.awaitOn(peers);
+        String status = runbook.run(FIRST_CLUSTER, "Add content").get(2);
         assertThat(status.split(": PINNED", -1)).as(status).hasSize(4);
         assertThat(a.log())
-                .contains(ManualSection.of(FIRST_CLUSTER, "Start them").inlineCode("** "));
+                .contains(
+                        ManualSection.of(FIRST_CLUSTER, "Start the first peer").inlineCode("** "));
 
         assertThat(a.stop()).isZero();
         try {
-            assertThat(runbook.run(FIRST_CLUSTER, "Read it back")).last().isEqualTo(hello.text());
+            assertThat(runbook.run(FIRST_CLUSTER, "Read it back")).element(2).isEqualTo(hello.text());
         } finally {
             a.start();
         }
@@ -147,7 +148,7 @@ class CrdtRunbooksTest {
                         dryRun -> assertThat(dryRun).startsWith("would be added: 1, changed: 0, removed: 0"),
                         restore -> assertThat(restore).startsWith("added: 1, changed: 0, removed: 0"),
                         download -> assertThat(download).isEmpty(),
-                        upload -> assertThat(upload).contains("\"unchanged\":2"));
+                        upload -> assertThat(upload).contains("\"unchanged\":3"));
         report.awaitOn(peers);
     }
 
@@ -221,6 +222,41 @@ class CrdtRunbooksTest {
         assertThat(c.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
         hello.awaitOn(peers);
         NodeContent.add(c, "added on MVStore").awaitOn(peers);
+    }
+
+    @Test
+    @Order(9)
+    @Extended
+    void aPinIsRenamedAndAddedAgainWithoutLosingItsOptionsAndIsFoundBySearch() throws Exception {
+        NodeContent site =
+                NodeContent.add(a, "a site", "--metadata", "k=v", "--expire-in", "1h", "--rmin", "2", "--rmax", "2");
+        ObjectMapper json = new ObjectMapper();
+        ObjectNode expected =
+                (ObjectNode) json.readTree(a.get("/allocations/" + site.cid()).body());
+        expected.put("name", "report").put("expire_at", "0001-01-01T00:00:00Z");
+
+        runbook.with("CID", site.cid()).run("use/pinning.md", "Change a pin");
+        String added = runbook.run("curl -fsSi -F file=@content.txt 'http://127.0.0.1:9094/add?merge=true'")
+                .get(0);
+
+        assertThat(added).contains("X-Pinion-Already-Pinned: true", "\"already_pinned\":true");
+        assertThat(json.readTree(a.get("/allocations/" + site.cid()).body())).isEqualTo(expected);
+        assertThat(runbook.run("curl -fsSi -X POST http://127.0.0.1:9094/pins/ipfs/CID?merge=true")
+                        .get(0))
+                .contains("X-Pinion-Already-Pinned: true");
+        assertThat(a.get("/allocations?sort=created&reverse=true&limit=1&search=EPOR")
+                        .body())
+                .contains(site.cid());
+        assertThat(a.get("/pins?sort=size&search=" + site.cid().substring(0, 12))
+                        .body())
+                .contains(site.cid())
+                .hasLineCount(1);
+        assertThat(a.get("/allocations?sort=name&after=" + site.cid() + "&after-value=zzz")
+                        .status())
+                .isEqualTo(204);
+        assertThat(a.get("/allocations?sort=name&after=bafkqaaa").status()).isEqualTo(404);
+        assertThat(a.get("/allocations?sort=colour").status()).isEqualTo(400);
+        assertThat(a.post("/pins/" + site.cid() + "?clear=name").status()).isEqualTo(400);
     }
 
     private void awaitUnpinned(NodeContent content) {

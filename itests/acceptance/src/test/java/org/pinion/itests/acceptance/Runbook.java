@@ -33,7 +33,8 @@ import org.pinion.itests.testkit.TestPeer;
  */
 final class Runbook {
     private static final Pattern LINE = Pattern.compile("(.*?)(?: +# (?:on (.*)|.*))?");
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\b(?:SECRET|A_IP|[AC]_ID|CID|9094|9096|8080)\\b");
+    private static final Pattern PLACEHOLDER =
+            Pattern.compile("\\b(?:SECRET|INVITATION|A_IP|[AC]_ID|CID|9094|9096|8080)\\b");
     private static final Pattern EXPORT = Pattern.compile("export (\\w+)=(\\w+)");
     private static final String DAEMON = "ipfs-cluster-service daemon";
 
@@ -45,7 +46,7 @@ final class Runbook {
         this.peers = List.copyOf(peers);
     }
 
-    /** Sets the value of {@code SECRET}, {@code CID} or the gateway's port {@code 8080}. */
+    /** Sets the value of {@code SECRET}, {@code INVITATION}, {@code CID} or the gateway's port {@code 8080}. */
     Runbook with(String placeholder, String value) {
         values.put(placeholder, value);
         return this;
