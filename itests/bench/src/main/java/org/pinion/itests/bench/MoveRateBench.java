@@ -83,7 +83,10 @@ final class MoveRateBench {
         List<String> cids = add(PINS, PIN_MEGABYTES, source, lost);
         lost.kill();
         await("repair has begun", () -> source.get("/allocations").body().contains(target.id()));
-        double seconds = Bench.seconds(() -> awaitPinned(target, cids));
+        double seconds = Bench.seconds(() -> {
+            awaitPinned(target, cids);
+            awaitUnallocated(lost);
+        });
         unpin(cids);
         return MEGABYTES / seconds;
     }
@@ -95,9 +98,7 @@ final class MoveRateBench {
                 / Bench.seconds(() -> {
                     expectOk(source.post("/repair/peers/" + source.id() + "/drain"));
                     awaitPinned(target, cids);
-                    await(
-                            "the drain has ended",
-                            () -> !source.get("/allocations").body().contains(source.id()));
+                    awaitUnallocated(source);
                 });
     }
 
@@ -130,6 +131,12 @@ final class MoveRateBench {
                     cid + " is pinned on " + peer.name(),
                     () -> peer.get("/pins/" + cid + "?local=true").body().contains("\"status\":\"pinned\""));
         }
+    }
+
+    private void awaitUnallocated(TestPeer peer) {
+        await(
+                peer.name() + " has no allocations",
+                () -> !source.get("/allocations").body().contains(peer.id()));
     }
 
     private void await(String what, Check check) {
