@@ -189,7 +189,8 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
     /** Pins that meet conditions and match a search. A peer that cannot search sends all pins, which are filtered here. */
     public Cursor<Pin> search(PinQuery query, SearchText text) {
         return http.stream("GET", "/allocations?" + Queries.of(query, text), PinRecords::pin)
-                .filter(pin -> query.matches(pin) && text.matches(pin));
+                .filter(query::matches)
+                .filter(text.matcher()::matches);
     }
 
     /**

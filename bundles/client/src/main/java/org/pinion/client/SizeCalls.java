@@ -46,8 +46,9 @@ public final class SizeCalls {
 
     /** As {@link ClusterClient#search}, with sizes. */
     public Cursor<Sized<Pin>> search(PinQuery query, SearchText text) {
+        SearchText.Matcher matcher = text.matcher();
         return http.stream("GET", "/allocations?size=true&" + Queries.of(query, text), PinRecords::sizedPin)
-                .filter(pin -> query.matches(pin.item()) && text.matches(pin.item()));
+                .filter(pin -> query.matches(pin.item()) && matcher.matches(pin.item()));
     }
 
     /** The status of one CID, with the progress of the peers that are fetching it. */

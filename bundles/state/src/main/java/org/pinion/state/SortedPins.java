@@ -45,7 +45,11 @@ final class SortedPins implements Cursor<Pin> {
      *
      * @param firstBatch how many pins the first scan selects
      */
-    record Request(PinQuery query, SearchText text, PinOrder order, int firstBatch) {
+    record Request(PinQuery query, SearchText.Matcher text, PinOrder order, int firstBatch) {
+        Request(PinQuery query, SearchText text, PinOrder order, int firstBatch) {
+            this(query, text.matcher(), order, firstBatch);
+        }
+
         boolean matches(Pin pin) {
             return query.matches(pin) && text.matches(pin);
         }

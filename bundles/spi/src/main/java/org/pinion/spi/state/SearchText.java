@@ -17,16 +17,17 @@ import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multibase;
 import org.pinion.spi.Pin;
 
 /**
  * What a user typed to find pins. It matches a pin whose name contains it in any case, a pin whose CID begins with it as the CID is
- * printed, and the pin of a whole CID in any version and base. Immutable.
+ * printed, and the pin of a whole CID in any version and base.
+ *
+ * @param text empty to match every pin
  */
-public final class SearchText {
+public record SearchText(String text) {
     private static final int CID_V0_CHARS = 46;
     private static final char FIRST_HANGUL_JAMO = 0x1100;
     private static final char LAST_HANGUL_JAMO = 0x11ff;
@@ -40,62 +41,9 @@ public final class SearchText {
     /** Matches every pin. */
     public static final SearchText ANY = new SearchText("");
 
-    private final String text;
-    private final String folded;
-    private final List<CidRange> cids = new ArrayList<>();
-
-    /** The CIDs whose first bytes lie between two bounds of equal length, which are included. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record CidRange(byte[] lowest, byte[] highest) {
-        boolean contains(byte[] cid) {
-            int length = Math.min(cid.length, lowest.length);
-            return Arrays.compareUnsigned(cid, 0, length, lowest, 0, lowest.length) >= 0
-                    && Arrays.compareUnsigned(cid, 0, length, highest, 0, highest.length) <= 0;
-        }
-    }
-
-    private SearchText(String text) {
-        this.text = text;
-        folded = fold(text);
-        if (!addWholeCid()) {
-            addCidPrefix();
-        }
-    }
-
     /** The search for a text, without the white space around it. */
     public static SearchText of(String text) {
         return new SearchText(text.strip());
-    }
-
-    private boolean addWholeCid() {
-        Cid cid;
-        try {
-            cid = Cid.parse(text).toV1();
-        } catch (IllegalArgumentException notACid) {
-            return false;
-        }
-        cids.add(new CidRange(cid.bytes(), cid.bytes()));
-        if (cid.codec() == Cid.DAG_PB) {
-            byte[] v0 = cid.multihash().bytes();
-            cids.add(new CidRange(v0, v0));
-        }
-        return true;
-    }
-
-    /** Fills the text up with the lowest and the highest digit, so that a search compares bytes and prints no CID. */
-    private void addCidPrefix() {
-        if (text.length() <= CID_V0_CHARS && text.matches("Qm[1-9A-HJ-NP-Za-km-z]*")) {
-            int missing = CID_V0_CHARS - text.length();
-            cids.add(new CidRange(
-                    Multibase.base58(text + "1".repeat(missing)), Multibase.base58(text + "z".repeat(missing))));
-        } else if (folded.matches("ba[a-z2-7]*")) {
-            int digits = folded.length() - 1;
-            int missing = 8 - digits % 8;
-            int bytes = (digits * 5 + 7) / 8;
-            cids.add(new CidRange(
-                    Arrays.copyOf(Multibase.decode(folded + "a".repeat(missing)), bytes),
-                    Arrays.copyOf(Multibase.decode(folded + "7".repeat(missing)), bytes)));
-        }
     }
 
     /** A text in the form in which names are compared: in one case, and with accents composed. */
@@ -149,38 +97,84 @@ public final class SearchText {
         return folded.toString();
     }
 
-    /** The text; empty if it matches every pin. */
-    public String text() {
-        return text;
+    /** Prepares the comparison with many pins. */
+    public Matcher matcher() {
+        return new Matcher(text);
     }
 
-    /** Whether a pin matches. */
-    public boolean matches(Pin pin) {
-        return matches(pin.cid().bytes(), pin.options().name());
-    }
+    /** A search text whose case is folded and whose CID is decoded. Immutable. */
+    public static final class Matcher {
+        private final String text;
+        private final String folded;
+        private final List<CidRange> cids = new ArrayList<>();
 
-    /** Whether the pin with these bytes of a CID and this name matches. */
-    public boolean matches(byte[] cid, String name) {
-        for (CidRange range : cids) {
-            if (range.contains(cid)) {
-                return true;
+        /** The CIDs whose first bytes lie between two bounds of equal length, which are included. */
+        @SuppressWarnings("ArrayRecordComponent") // never compared
+        private record CidRange(byte[] lowest, byte[] highest) {
+            boolean contains(byte[] cid) {
+                int length = Math.min(cid.length, lowest.length);
+                return Arrays.compareUnsigned(cid, 0, length, lowest, 0, lowest.length) >= 0
+                        && Arrays.compareUnsigned(cid, 0, length, highest, 0, highest.length) <= 0;
             }
         }
-        return text.isEmpty() || fold(name).contains(folded);
-    }
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof SearchText search && text.equals(search.text);
-    }
+        private Matcher(String text) {
+            this.text = text;
+            folded = fold(text);
+            if (!addWholeCid()) {
+                addCidPrefix();
+            }
+        }
 
-    @Override
-    public int hashCode() {
-        return text.hashCode();
-    }
+        private boolean addWholeCid() {
+            Cid cid;
+            try {
+                cid = Cid.parse(text).toV1();
+            } catch (IllegalArgumentException notACid) {
+                return false;
+            }
+            cids.add(new CidRange(cid.bytes(), cid.bytes()));
+            if (cid.codec() == Cid.DAG_PB) {
+                byte[] v0 = cid.multihash().bytes();
+                cids.add(new CidRange(v0, v0));
+            }
+            return true;
+        }
 
-    @Override
-    public String toString() {
-        return text;
+        /** Fills the text up with the lowest and the highest digit, so that a search compares bytes and prints no CID. */
+        private void addCidPrefix() {
+            if (text.length() <= CID_V0_CHARS && text.matches("Qm[1-9A-HJ-NP-Za-km-z]*")) {
+                int missing = CID_V0_CHARS - text.length();
+                cids.add(new CidRange(
+                        Multibase.base58(text + "1".repeat(missing)), Multibase.base58(text + "z".repeat(missing))));
+            } else if (folded.matches("ba[a-z2-7]*")) {
+                int digits = folded.length() - 1;
+                int missing = 8 - digits % 8;
+                int bytes = (digits * 5 + 7) / 8;
+                cids.add(new CidRange(
+                        Arrays.copyOf(Multibase.decode(folded + "a".repeat(missing)), bytes),
+                        Arrays.copyOf(Multibase.decode(folded + "7".repeat(missing)), bytes)));
+            }
+        }
+
+        /** The text that is searched for. */
+        public String text() {
+            return text;
+        }
+
+        /** Whether a pin matches. */
+        public boolean matches(Pin pin) {
+            return matches(pin.cid().bytes(), pin.options().name());
+        }
+
+        /** Whether the pin with these bytes of a CID and this name matches. */
+        public boolean matches(byte[] cid, String name) {
+            for (CidRange range : cids) {
+                if (range.contains(cid)) {
+                    return true;
+                }
+            }
+            return text.isEmpty() || fold(name).contains(folded);
+        }
     }
 }

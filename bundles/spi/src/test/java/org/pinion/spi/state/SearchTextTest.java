@@ -26,7 +26,7 @@ class SearchTextTest {
     private static final Multihash HASH = Multihash.sha256(new byte[] {1});
 
     private static boolean finds(String text, String name) {
-        return SearchText.of(text).matches(Cid.v0(HASH).bytes(), name);
+        return SearchText.of(text).matcher().matches(Cid.v0(HASH).bytes(), name);
     }
 
     @Test
@@ -55,7 +55,7 @@ class SearchTextTest {
             for (int length = 2; length <= typed.toString().length(); length++) {
                 String prefix = typed.toString().substring(0, length);
                 SearchText text = SearchText.of(prefix);
-                assertThat(cids.stream().filter(cid -> text.matches(cid.bytes(), "")))
+                assertThat(cids.stream().filter(cid -> text.matcher().matches(cid.bytes(), "")))
                         .as(prefix)
                         .containsExactlyElementsOf(cids.stream()
                                 .filter(cid -> cid.toString().startsWith(prefix))
@@ -68,7 +68,7 @@ class SearchTextTest {
     void wholeCidMatchesInAnyVersionAndBase() {
         Cid v1 = Cid.v0(HASH).toV1();
         assertThat(finds(v1.toString('k'), "")).isTrue();
-        assertThat(SearchText.of(Cid.v0(HASH).toString()).matches(v1.bytes(), ""))
+        assertThat(SearchText.of(Cid.v0(HASH).toString()).matcher().matches(v1.bytes(), ""))
                 .isTrue();
         assertThat(finds(Cid.v1(Cid.RAW, HASH).toString(), "")).isFalse();
         assertThat(finds(v1 + "aaaa", "")).isFalse();

@@ -227,7 +227,7 @@ final class PinCommands {
         SearchText text = SearchText.of(call.option("search"));
         return call instanceof ClientRun run
                 ? run.client().search(query, text)
-                : call.pins().allocations(query).filter(pin -> query.matches(pin) && text.matches(pin));
+                : call.pins().allocations(query).filter(query::matches).filter(text.matcher()::matches);
     }
 
     private static void list(CommandRun call) {
