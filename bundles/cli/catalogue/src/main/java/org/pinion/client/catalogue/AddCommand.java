@@ -56,6 +56,9 @@ final class AddCommand {
     private @Nullable UploadProgress progress;
     private @Nullable Added last;
 
+    /** The last line that is content: the lines of a sharded add end with its shards and their list. */
+    private @Nullable Added lastContent;
+
     private AddCommand(CommandRun call) {
         this.call = call;
         this.around = call.surroundings();
@@ -118,9 +121,10 @@ final class AddCommand {
                 && !quiet
                 && !quieter
                 && !call.encoding().isJson();
-        if (readByPerson && root != null && root.cid() != null) {
+        Added content = lastContent;
+        if (readByPerson && content != null && content.cid() != null) {
             // For a CAR file the peer reports the bytes of its blocks, and a size only if the root is a file.
-            call.print(AddSummary.of(call, root.cid(), Math.max(root.size(), root.bytes())));
+            call.print(AddSummary.of(call, content.cid(), Math.max(content.size(), content.bytes())));
         }
     }
 
@@ -155,6 +159,9 @@ final class AddCommand {
             return;
         }
         last = line;
+        if (!call.flag("shard") || !line.name().matches("(?s)shard-[0-9]+|.*-clusterDAG")) {
+            lastContent = line;
+        }
         if (quieter) {
             return;
         }

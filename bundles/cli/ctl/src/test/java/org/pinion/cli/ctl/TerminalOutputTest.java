@@ -16,6 +16,8 @@ package org.pinion.cli.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +39,10 @@ class TerminalOutputTest {
         bench.close();
     }
 
-    private String add(String flags) {
-        assertThat(bench.run("add", flags, folder.toString())).as(bench.err).isZero();
+    private String add(String... flags) {
+        List<String> arguments = new ArrayList<>(List.of("add", folder.toString()));
+        arguments.addAll(1, List.of(flags));
+        assertThat(bench.run(arguments.toArray(String[]::new))).as(bench.err).isZero();
         return bench.out;
     }
 
@@ -53,6 +57,17 @@ class TerminalOutputTest {
 
         bench.answer("GET /ui/api/overview", "{\"gateway_url\":\"https://files.example\"}");
         assertThat(add("-r")).endsWith("link: https://files.example/ipfs/" + CID + "\n");
+    }
+
+    @Test
+    void theRootOfAShardedAddIsTheContentAndNotItsListOfShards() {
+        bench.terminal = SCREEN;
+        bench.answer("POST /add", """
+                {"name":"site","cid":"%s","size":2500}
+                {"name":"shard-0","cid":"bafkqaalb","size":2600}
+                {"name":"-clusterDAG","cid":"bafkqaalc","size":2600}
+                """.formatted(CID));
+        assertThat(add("-r", "--shard")).contains("\nroot: " + CID + "\nsize: 2.5 kB\n");
     }
 
     @Test
