@@ -37,8 +37,8 @@ import picocli.CommandLine.Option;
             "   $ ipfs-cluster-service daemon",
             "",
             "To join a cluster, run \"ipfs-cluster-ctl peers invite\" on a member and \"init --join INVITATION\" here.",
-            "Without an invitation, use the cluster's secret (CLUSTER_SECRET for init) and start the peer with",
-            "--bootstrap and the address of a member. Talk to a running peer with ipfs-cluster-ctl."
+            "Without an invitation, use the cluster's secret (CLUSTER_SECRET for init) and start the peer",
+            "with --bootstrap and the address of a member. Talk to a running peer with ipfs-cluster-ctl."
         })
 final class ServiceCommand {
     static final String NAME = "ipfs-cluster-service";
