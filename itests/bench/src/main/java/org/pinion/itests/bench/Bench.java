@@ -50,6 +50,7 @@ public final class Bench {
             "memory",
             "search",
             "lists",
+            "import",
             "gc",
             "healing",
             "relay",
@@ -71,7 +72,9 @@ public final class Bench {
     private static final int PINS = 200_000;
     private static final int ADD_MEGABYTES = 1024;
     private static final double QUIET_NANOS = 2e9;
-    private static final double QUIET_CPU_SECONDS = 0.05;
+
+    /** A tenth of a core, because the search for unknown sizes takes a twentieth for as long as there are any. */
+    private static final double QUIET_CPU_SECONDS = 0.2;
 
     private final Path folder;
     private final Table table = new Table();
@@ -121,6 +124,7 @@ public final class Bench {
             case "memory" -> new MemoryBench(folder.resolve("memory"), table).run();
             case "search" -> new SearchBench(folder.resolve("search"), table).run();
             case "lists" -> new ListBench(folder.resolve("lists"), table).run();
+            case "import" -> new ImportBench(folder.resolve("import"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -40,6 +41,10 @@ final class HealingBench {
     private static final int IDLE_PINS = Integer.getInteger("healing.idle.pins", 20_000);
     private static final int IDLE_ROUNDS = 5;
     private static final int CLIENTS = 16;
+    private static final String BUNDLES = Stream.of(
+                    "placement", "sizes", "repair", "rebalance", "scrub", "trash", "failures")
+            .map(name -> " org.pinion.maintenance." + name)
+            .collect(Collectors.joining());
 
     private record Figures(Map<String, Double> values) {
         double get(String name) {
@@ -143,7 +148,7 @@ final class HealingBench {
             List<Double> stopped = new ArrayList<>();
             for (int round = 0; round < 2 * IDLE_ROUNDS; round++) {
                 boolean on = round % 4 == 0 || round % 4 == 3;
-                String command = (on ? "bundle:start" : "bundle:stop") + " /org.pinion.maintenance..*/";
+                String command = (on ? "bundle:start" : "bundle:stop") + BUNDLES;
                 peer.service("shell", "-c", command).expectSuccess();
                 if ((peer.get("/rebalance").status() == 200) != on) {
                     throw new IllegalStateException(command + " had no effect");
