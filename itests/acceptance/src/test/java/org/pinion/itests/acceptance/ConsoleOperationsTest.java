@@ -286,7 +286,6 @@ class ConsoleOperationsTest {
     @Test
     @Order(9)
     void aStoppedPeerKeepsItsNameAfterARestartAndCanBeRetired() {
-        cluster.peer(2).kill();
         first.stop();
         first.start();
 

@@ -301,6 +301,7 @@ class ConsoleTest {
         browser.control("Use instead of map").click();
         browser.control("Swap").click();
         browser.control("Use instead of stateless");
+        browser.run("scrollTo(0, 0)");
         browser.control("Settings").click();
         browser.find("input[aria-label='Find a setting']").sendKeys("metric_ttl");
         browser.awaitText("[data-key='informer.disk.metric_ttl'] small", "duration, more than 0s · default 30s");
