@@ -50,6 +50,12 @@
     <module>bundles/maintenance/trash</module>
     <module>bundles/maintenance/failures</module>
     <module>bundles/invitations</module>
+    <module>bundles/access/users</module>
+    <module>bundles/access/oidc</module>
+    <module>bundles/access/requests</module>
+    <module>bundles/access/audit</module>
+    <module>bundles/access/keyring</module>
+    <module>bundles/webhooks</module>
     <module>bundles/config</module>
     <module>bundles/supervision</module>
     <module>bundles/events</module>
@@ -134,6 +140,7 @@
     <assertj.version>3.27.6</assertj.version>
     <bnd.version>7.3.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <bucket4j.version>8.21.0</bucket4j.version>
     <cyclonedx.version>11.0.1</cyclonedx.version>
     <errorprone.version>2.42.0</errorprone.version>
     <h2.version>2.4.240</h2.version>
@@ -148,6 +155,7 @@
     <fastcsv.version>4.1.0</fastcsv.version>
     <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.21.Final</netty.version>
+    <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.12.15</nullaway.version>
     <opentelemetry.version>1.57.0</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
@@ -241,6 +249,36 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.invitations</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.access.users</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.access.oidc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.access.requests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.access.audit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.access.keyring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.webhooks</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -555,6 +593,16 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.bucket4j</groupId>
+        <artifactId>bucket4j_jdk17-core</artifactId>
+        <version>${bucket4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.msgpack</groupId>

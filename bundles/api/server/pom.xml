@@ -50,5 +50,9 @@
       <artifactId>org.pinion.libp2p.host</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.bucket4j</groupId>
+      <artifactId>bucket4j_jdk17-core</artifactId>
+    </dependency>
   </dependencies>
 </project>

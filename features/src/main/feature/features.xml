@@ -30,6 +30,12 @@
   <feature name="pinion-fastcsv" description="FastCSV, which reads lists of pins" version="${fastcsv.version}">
     <bundle start-level="40" dependency="true">mvn:de.siegmar/fastcsv/${fastcsv.version}</bundle>
   </feature>
+  <feature name="pinion-nimbus" description="Nimbus JOSE + JWT, which validates the tokens of OpenID Connect" version="${nimbus.version}">
+    <bundle start-level="40" dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/${nimbus.version}</bundle>
+  </feature>
+  <feature name="pinion-bucket4j" description="Bucket4j, which limits the rate of failed logins" version="${bucket4j.version}">
+    <bundle start-level="40" dependency="true">mvn:com.bucket4j/bucket4j_jdk17-core/${bucket4j.version}</bundle>
+  </feature>
   <feature name="pinion-libp2p-boringssl" description="BoringSSL for libp2p TLS connections on Linux" version="${project.version}">
     <bundle start-level="40">mvn:org.pinion/org.pinion.libp2p.boringssl/${project.version}</bundle>
   </feature>
@@ -313,11 +319,45 @@
     <feature>pinion-events</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.invitations/${project.version}</bundle>
   </feature>
+  <feature name="pinion-access-users" description="Users and their tokens" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.access.users/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-access-oidc" description="Authentication with the tokens of an OpenID Connect issuer" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-nimbus</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.access.oidc/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-access-requests" description="The pin requests and quotas of users" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.access.requests/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-access-audit" description="The audit log" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.access.audit/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-access-keyring" description="Rotation of the cluster secret" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.access.keyring/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-webhooks" description="Signed webhooks for pins and problems" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
     <feature>pinion-jetty-server</feature>
+    <feature>pinion-bucket4j</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.server/${project.version}</bundle>
   </feature>
   <feature name="pinion-lists" description="The library that reads lists of CIDs as text, JSON and CSV" version="${project.version}">
@@ -470,5 +510,11 @@
     <feature>pinion-maintenance-failures</feature>
     <feature>pinion-api-content</feature>
     <feature>pinion-invitations</feature>
+    <feature>pinion-access-users</feature>
+    <feature>pinion-access-oidc</feature>
+    <feature>pinion-access-requests</feature>
+    <feature>pinion-access-audit</feature>
+    <feature>pinion-access-keyring</feature>
+    <feature>pinion-webhooks</feature>
   </feature>
 </features>

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Requirement;
 import org.pinion.spi.http.Route;
 
 /**
@@ -46,6 +47,7 @@ public final class Endpoint {
     private final String summary;
     private final String tag;
     private final Permission permission;
+    private final boolean callerScoped;
     private final List<Parameter> parameters;
     private final Payload request;
     private final Payload response;
@@ -59,6 +61,7 @@ public final class Endpoint {
         this.summary = builder.summary;
         this.tag = builder.tag;
         this.permission = builder.permission;
+        this.callerScoped = builder.callerScoped;
         this.parameters = List.copyOf(builder.parameters);
         this.request = builder.request;
         this.response = builder.response;
@@ -182,6 +185,11 @@ public final class Endpoint {
         return permission;
     }
 
+    /** The permission, and whether the handler confines itself to what belongs to the caller. */
+    public Requirement requirement() {
+        return new Requirement(permission, callerScoped);
+    }
+
     /** The parameters in their declared order. */
     public List<Parameter> parameters() {
         return parameters;
@@ -233,6 +241,7 @@ public final class Endpoint {
         private final List<Parameter> parameters = new ArrayList<>();
         private String tag = "extensions";
         private Permission permission = Permission.ADMIN;
+        private boolean callerScoped;
         private Payload request = Payload.NONE;
         private Payload response = Payload.NONE;
         private @Nullable EndpointCommand command;
@@ -253,6 +262,15 @@ public final class Endpoint {
         /** Sets what a caller must be allowed to do; the default is {@link Permission#ADMIN}. */
         public Builder permission(Permission required) {
             this.permission = required;
+            return this;
+        }
+
+        /**
+         * Declares that the handler reveals and changes nothing of other users, so that callers who are limited to their own pins
+         * may use the endpoint.
+         */
+        public Builder callerScoped() {
+            this.callerScoped = true;
             return this;
         }
 

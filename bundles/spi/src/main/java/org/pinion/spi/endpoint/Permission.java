@@ -14,8 +14,8 @@
 package org.pinion.spi.endpoint;
 
 /**
- * What a caller must be allowed to do to use an endpoint. Every user in {@code basic_auth_credentials} has all permissions, and
- * so has everybody on an API without credentials.
+ * What a caller must be allowed to do to use an endpoint. The caller's role grants it. Every user in
+ * {@code basic_auth_credentials} has all permissions, and so has everybody on an API that requires no authentication.
  */
 public enum Permission {
     /** No authentication is required. */

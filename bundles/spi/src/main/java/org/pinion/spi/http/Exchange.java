@@ -23,12 +23,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.spi.access.Caller;
 
 /** One request and its answer. For one thread at a time. */
 @ProviderType
 public interface Exchange {
     /** Method, path, query and headers. */
     Request request();
+
+    /** Who makes the request. An exchange that wraps another must forward this method. */
+    default Caller caller() {
+        return Caller.ANONYMOUS;
+    }
+
+    /**
+     * Names what the request acts on for the audit log, where the path does not: the root of an add, or a new user. The last call
+     * before the exchange ends counts. The text must hold no secret.
+     */
+    default void auditTarget(String target) {}
 
     /** The body; blocks; may be read while the answer is written. */
     InputStream body() throws IOException;

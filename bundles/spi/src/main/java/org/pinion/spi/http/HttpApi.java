@@ -15,7 +15,9 @@ package org.pinion.spi.http;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.spi.access.Requirement;
 
 /**
  * An HTTP API: the server opens its listeners when the service appears and closes them when it goes.
@@ -35,6 +37,17 @@ public interface HttpApi {
 
     /** The routes; the first that fits is taken. */
     List<Route> routes();
+
+    /**
+     * What a request requires of its caller. By default, a route for {@link Route.Access#ANYONE} requires nothing and every other
+     * is for administrators. Must not block.
+     *
+     * @param route the route that fits; null for a request that goes to {@link #otherwise}
+     * @param request for an API whose routes serve several commands
+     */
+    default Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return route != null && route.access() == Route.Access.ANYONE ? Requirement.NONE : Requirement.ADMIN;
+    }
 
     /**
      * A number that changes whenever {@link #routes} would return other routes. The server compares it for every request and then
