@@ -338,7 +338,7 @@
   </feature>
   <feature name="pinion-access-audit" description="The audit log" version="${project.version}">
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.audit/${project.version}</bundle>
   </feature>
   <feature name="pinion-access-keyring" description="Rotation of the cluster secret" version="${project.version}">
@@ -349,8 +349,9 @@
   <feature name="pinion-webhooks" description="Signed webhooks for pins and problems" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
-    <feature>pinion-events</feature>
-    <bundle start-level="85">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
+    <feature>pinion-jetty-client</feature>
+    <feature>pinion-maintenance-common</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>

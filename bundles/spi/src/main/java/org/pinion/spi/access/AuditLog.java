@@ -20,4 +20,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface AuditLog {
     /** Appends an entry with the current time. It never blocks and never throws. */
     void record(AuditEntry entry);
+
+    /** Whether this caller's requests are recorded now, so that a hot path need not build an entry. Never blocks. */
+    default boolean records(Caller caller) {
+        return true;
+    }
 }

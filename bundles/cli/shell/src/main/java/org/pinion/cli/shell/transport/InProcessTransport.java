@@ -13,6 +13,7 @@
  */
 package org.pinion.cli.shell.transport;
 
+import java.nio.channels.Channel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,11 +26,15 @@ import org.pinion.client.Transport;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.part.Part;
 
 /** Carries the requests of one client to the endpoints of this peer. Any thread. */
 public final class InProcessTransport implements Transport {
+    /** Only the owner of the peer's folder can open the shell. */
+    public static final Caller CALLER = Caller.operator("", "shell");
+
     /** A client needs an address; this one is never dialed. */
     private static final Multiaddr ADDRESS = Multiaddr.parse("/unix/in-process");
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 
 /**
@@ -59,6 +60,11 @@ final class PipedExchange implements Exchange {
     @Override
     public Request request() {
         return request;
+    }
+
+    @Override
+    public Caller caller() {
+        return InProcessTransport.CALLER;
     }
 
     @Override
