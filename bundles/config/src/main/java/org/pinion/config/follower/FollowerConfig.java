@@ -103,6 +103,7 @@ public final class FollowerConfig {
         }
         document.only("consensus", "crdt", crdt);
         document.only("api", "restapi", Map.of("http_listen_multiaddress", "/unix" + folder.resolve(SOCKET)));
+        document.json().remove("access");
         document.json().remove("observations");
         document.json().remove("source");
         fitStorageToShare(document, environment, schema);

@@ -30,6 +30,7 @@ public final class Schema {
             "cluster",
             "consensus",
             "api",
+            "access",
             "ipfs_connector",
             "state",
             "pin_tracker",
@@ -41,7 +42,7 @@ public final class Schema {
             "datastore");
 
     /** The types of which several components run at once. */
-    public static final Set<String> MANY = Set.of("api", "informer", "maintenance", "observations");
+    public static final Set<String> MANY = Set.of("api", "access", "informer", "maintenance", "observations");
 
     /** The type whose declared sections run with their defaults even if the file lacks them, as earlier files do. */
     public static final String MAINTENANCE = "maintenance";
