@@ -26,6 +26,7 @@ import org.pinion.client.Libp2pTransport;
 import org.pinion.client.Proxies;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.command.Options;
+import org.pinion.client.http.NoProxy;
 import org.pinion.client.http.PathPrefix;
 import org.pinion.client.http.Urls;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -42,9 +43,10 @@ final class Connecting {
         if (!secret.matches("([0-9a-fA-F]{2})*")) {
             throw CtlException.doing("parsing secret", "not hex digits");
         }
+        String token = token(global, environment);
         String credentials = global.has("basic-auth")
                 ? global.value("basic-auth")
-                : environment.getOrDefault("CLUSTER_CREDENTIALS", "");
+                : token.isEmpty() ? environment.getOrDefault("CLUSTER_CREDENTIALS", "") : "";
         String encoding = global.value("encoding");
         if (Encoding.of(encoding) == null) {
             throw CtlException.doing("", "unsupported encoding: \"" + encoding + "\"; use text, json or table");
@@ -53,9 +55,11 @@ final class Connecting {
         for (String text : global.value("host").split(",", -1)) {
             hosts.add(host(text));
         }
+        boolean exposesSecret =
+                !credentials.isEmpty() || (!token.isEmpty() && !hosts.stream().allMatch(Connecting::isOnThisMachine));
         boolean https = global.flag("https")
                 || hosts.stream().allMatch(Connecting::namesTls)
-                || (!credentials.isEmpty() && !global.flag("force-http"));
+                || (exposesSecret && !global.flag("force-http"));
         ClientSettings settings = new ClientSettings(
                         hosts,
                         https,
@@ -64,7 +68,25 @@ final class Connecting {
                         // the reference takes negative numbers for no limit, too
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
+        if (!token.isEmpty()) {
+            settings = settings.withToken(token);
+        }
         return hosts.stream().anyMatch(Connecting::isLibp2p) ? settings.withTransport(libp2p(secret)) : settings;
+    }
+
+    /** An option wins over a variable, and a token over a password. */
+    private static String token(Options global, Map<String, String> environment) {
+        String variable = global.has("basic-auth") ? "" : environment.getOrDefault("CLUSTER_TOKEN", "");
+        String token = (global.has("token") ? global.value("token") : variable).strip();
+        if (!token.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            throw CtlException.doing("parsing token", "it has spaces or other characters that no token has");
+        }
+        return token;
+    }
+
+    private static boolean isOnThisMachine(Multiaddr address) {
+        String host = String.valueOf(address.components().get(0).value());
+        return address.has("unix") || NoProxy.isLoopback(host) || host.equals("localhost");
     }
 
     /** The URL of the API, without a slash at its end; empty unless it has a single address that a browser can open. */

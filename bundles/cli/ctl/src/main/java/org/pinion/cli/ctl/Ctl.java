@@ -61,7 +61,9 @@ public final class Ctl {
                     "",
                     "credentials as user[:password]; implies TLS unless --force-http [$CLUSTER_CREDENTIALS]",
                     "basic-auth"),
-            Option.flag("use plain HTTP even with --basic-auth", "force-http", "f"),
+            Option.text(
+                    "", "bearer token; implies TLS to other machines unless --force-http [$CLUSTER_TOKEN]", "token"),
+            Option.flag("use plain HTTP even with --basic-auth or --token", "force-http", "f"),
             Option.flag("show help", "help", "h"),
             Option.flag("show version", "version", "v"));
 
@@ -165,6 +167,12 @@ public final class Ctl {
     /** Asks the peer about words that no built-in command has. */
     private int contributed(Options global, ClientSettings settings, List<String> words, boolean helpBefore) {
         PeerCommandLookup peer = new PeerCommandLookup(settings);
+        ApiException refusal = peer.refusal();
+        if (refusal != null) {
+            boolean json = Objects.requireNonNull(Encoding.of(global.value("encoding")))
+                    .isJson();
+            return failed(refusal, json ? new JsonRenderer(new Offsets()) : null);
+        }
         String first = words.get(0);
         List<Command<ClientRun>> members = peer.members(first);
         boolean group = Commands.isGroup(first)

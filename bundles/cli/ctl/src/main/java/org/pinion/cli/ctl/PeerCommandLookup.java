@@ -41,6 +41,7 @@ final class PeerCommandLookup {
 
     private List<Command<ClientRun>> commands = List.of();
     private String failure = "";
+    private @Nullable ApiException refusal;
 
     /** Sends the request. A failure leaves the list empty. */
     PeerCommandLookup(ClientSettings settings) {
@@ -49,11 +50,19 @@ final class PeerCommandLookup {
             commands = Commands.contributed(client);
         } catch (ApiException e) {
             // With no peer running the word is most likely a typing error; any other failure may hide a real command.
-            if (!(e.getCause() instanceof SocketException)) {
+            if (e.code() == 401 || e.code() == 429) {
+                refusal = e;
+            } else if (!(e.getCause() instanceof SocketException)) {
                 failure = "\nThe peer's contributed commands could not be listed: "
                         + TerminalText.safe(String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    /** The peer's refusal of the credentials; null if there was none. */
+    @Nullable
+    ApiException refusal() {
+        return refusal;
     }
 
     /** The command that a command line begins with; null if there is none. */

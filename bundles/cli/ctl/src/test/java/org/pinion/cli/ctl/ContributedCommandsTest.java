@@ -244,8 +244,8 @@ class ContributedCommandsTest {
     @Test
     void aPeerThatRefusesOrIgnoresTheLookupIsReported() throws IOException {
         bench.raw("GET /commands", "HTTP/1.1 401 Unauthorized\r\nConnection: close\r\n\r\nUnauthorized");
-        assertThat(bench.run("greet", "a")).isEqualTo(3);
-        assertThat(bench.err).startsWith("No help topic for 'greet'\n").endsWith("could not be listed: Unauthorized\n");
+        assertThat(bench.run("greet", "a")).isEqualTo(2);
+        assertThat(bench.out).contains("401", "Unauthorized");
 
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(bench.runAlone("--host", "/ip4/127.0.0.1/tcp/" + silent.getLocalPort(), "-t", "1", "greet"))

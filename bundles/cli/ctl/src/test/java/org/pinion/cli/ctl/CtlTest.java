@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.client.command.Options;
 
 class CtlTest {
     private static final String CID = "QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn";
@@ -233,6 +234,35 @@ class CtlTest {
         assertThat(bench.out + bench.err).doesNotContain("hidden", "other", "b3RoZXI6");
         // without force-http a user means TLS, which this server does not speak
         assertThat(bench.run("version")).isEqualTo(1);
+    }
+
+    @Test
+    void aTokenComesFromTheOptionOrTheEnvironmentAndNeedsNoTlsOnThisMachine() {
+        bench.environment.put("CLUSTER_CREDENTIALS", "user:password");
+        bench.environment.put("CLUSTER_TOKEN", "hidden\n");
+        bench.run("version");
+        bench.run("--token", "other", "version");
+        bench.run("-f", "--basic-auth", "other", "version");
+        assertThat(bench.heads.get(0)).contains("Authorization: Bearer hidden\r\n");
+        assertThat(bench.heads.get(1)).contains("Authorization: Bearer other\r\n");
+        assertThat(bench.heads.get(2)).contains("Authorization: Basic b3RoZXI6\r\n");
+
+        assertThat(bench.run("--token", "hidden\nHost: x", "version")).isEqualTo(1);
+        assertThat(bench.err).contains("parsing token").doesNotContain("hidden");
+    }
+
+    @Test
+    void aTokenGoesToOtherMachinesOnlyOverTlsUnlessHttpIsForced() {
+        assertThat(usesTls("--host", "/dns4/127.0.0.1.example/tcp/9094")).isTrue();
+        assertThat(usesTls("--host", "/ip4/127.0.0.1/tcp/9094,/ip4/192.0.2.1/tcp/9094"))
+                .isTrue();
+        assertThat(usesTls("--host", "/ip4/192.0.2.1/tcp/9094", "--force-http")).isFalse();
+        assertThat(usesTls("--host", "/ip6/::1/tcp/9094")).isFalse();
+    }
+
+    private static boolean usesTls(String... options) {
+        Options global = Options.before(Ctl.GLOBAL, List.of(options), UsageException.ERRORS);
+        return Connecting.settings(global, Map.of("CLUSTER_TOKEN", "token")).https();
     }
 
     @Test
