@@ -20,13 +20,16 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>A name identifies its user for good. Removing a user revokes their tokens and keeps their pins under their name, and that
  * name is given out again only if an administrator asks for it explicitly. A name has 1 to 64 lower-case letters, digits and the
- * characters {@code . _ - @}. The users of other authenticators are not listed here. Their names have a prefix that ends in a colon,
+ * characters {@code . _ - @}. The users of other authenticators need not be added. Their names have a prefix that ends in a colon,
  * as in {@code oidc:ada}, and at most {@link #MAX_NAME_LENGTH} visible ASCII characters without a slash.
  */
 @ProviderType
 public interface Users {
     /** The longest name of a user of any authenticator. */
     int MAX_NAME_LENGTH = 200;
+
+    /** The table of cluster records that revoke tokens and remove users. A restore of older records must keep its entries. */
+    String REVOCATIONS_TABLE = "revocations";
 
     /**
      * Whether a user of that name has been added and not removed.

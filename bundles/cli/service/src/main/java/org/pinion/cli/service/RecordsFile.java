@@ -27,6 +27,7 @@ import org.pinion.cli.launcher.Providers;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.access.Users;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DurableFiles;
@@ -95,12 +96,17 @@ final class RecordsFile {
         read(record -> {});
     }
 
-    /** Replaces the stored records by those in the file, and returns their number. */
+    /** Replaces the stored records by those in the file, and returns their number. Revoked tokens stay revoked. */
     long replace(Datastore store) {
         WriteBatch[] pending = {new WriteBatch(Purpose.RECORDS)};
         RecordRows.clear(pending[0]);
+        try (Cursor<ClusterRecord> revocations = RecordRows.records(store, Users.REVOCATIONS_TABLE, "")) {
+            for (ClusterRecord kept = revocations.next(); kept != null; kept = revocations.next()) {
+                stage(pending[0], kept);
+            }
+        }
         long count = read(record -> {
-            RecordRows.stage(pending[0], new RecordChange(record.table(), record.key(), record.value(), 0));
+            stage(pending[0], record);
             if (pending[0].bytes() >= BATCH_BYTES) {
                 store.write(pending[0], Durability.LATER);
                 pending[0] = new WriteBatch(Purpose.RECORDS);
@@ -108,6 +114,10 @@ final class RecordsFile {
         });
         store.write(pending[0], Durability.SYNC);
         return count;
+    }
+
+    private static void stage(WriteBatch batch, ClusterRecord record) {
+        RecordRows.stage(batch, new RecordChange(record.table(), record.key(), record.value(), 0));
     }
 
     private long read(Consumer<ClusterRecord> reader) {

@@ -1,0 +1,67 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Predicate;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Parameter;
+
+/** Keeps administrators from losing their access to the APIs without knowing it. Any thread; blocks on the disk. */
+final class Lockout {
+    /** The way back in, which needs no credentials. */
+    static final String RECOVERY = "To create an administrator's token, run this on the machine of a peer:\n"
+            + "  ipfs-cluster-service shell -c 'cluster:users-add admin'\n"
+            + "  ipfs-cluster-service shell -c 'cluster:tokens-create --user admin --role admin --name admin'";
+
+    /** The parameter that overrides {@link #check}. */
+    static final Parameter FORCE =
+            Parameter.query("force", ApiSchema.BOOLEAN, "Proceeds even if no token with the role admin remains");
+
+    private final UserStore store;
+    private final InstantSource clock;
+
+    Lockout(UserStore store, InstantSource clock) {
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /** Refuses with 409 if an administrator is about to revoke the token in use, and no other administrator's token remains. */
+    void check(EndpointCall call, Predicate<Token> revoked) {
+        Caller caller = call.exchange().caller();
+        boolean revokesItself = caller.role() == Role.ADMIN
+                && store.token(caller.attributes().getOrDefault(Token.ID_ATTRIBUTE, ""))
+                        .filter(revoked)
+                        .isPresent();
+        if (revokesItself && !call.flag(FORCE.name()) && !hasAdministratorBesides(revoked)) {
+            throw new HttpStatusException(
+                    409,
+                    "this would revoke the last token with the role admin; create another one first; --force revokes it"
+                            + " anyway, and the local shell of a peer can then create a new one");
+        }
+    }
+
+    private boolean hasAdministratorBesides(Predicate<Token> revoked) {
+        Instant now = clock.instant();
+        return store.accounts("").stream()
+                .flatMap(account -> store.tokens(account).stream())
+                .anyMatch(token ->
+                        token.grant().role() == Role.ADMIN && !revoked.test(token) && store.isActive(token, now));
+    }
+}

@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+
+/**
+ * A token as it is stored. Its record is written once and never changed.
+ *
+ * @param id its public ID, which is the key of its record
+ * @param account its owner
+ * @param name its name among the owner's tokens
+ * @param grant what it permits
+ * @param hash the SHA-256 of its text, in hexadecimal digits
+ * @param created when it was created
+ * @param expires when it stops working; null for never
+ */
+record Token(
+        String id,
+        Account account,
+        String name,
+        Grant grant,
+        String hash,
+        Instant created,
+        @Nullable Instant expires) {
+    /** The attribute of a {@link Caller} that holds the ID of the token in use. */
+    static final String ID_ATTRIBUTE = "token-id";
+
+    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+
+    /**
+     * What a token permits.
+     *
+     * @param role its role
+     * @param allPins whether it reads everybody's pins, whatever its role
+     * @param publish the name of the cluster that it may publish, whatever its role; empty for none
+     */
+    record Grant(Role role, boolean allPins, String publish) {
+        /** Whether a caller may already do everything that this grant permits. */
+        boolean isHeldBy(Caller caller) {
+            return caller.role().includes(role)
+                    && (!allPins || caller.seesAllPins())
+                    && (publish.isEmpty()
+                            || caller.role().includes(Role.MANAGE)
+                            || publish.equals(caller.attributes().get(Caller.PUBLISH_NAME)));
+        }
+    }
+
+    /** Returns empty for a damaged record, which therefore grants nothing. */
+    static Optional<Token> decode(String id, byte[] value) {
+        Map<String, String> fields = RecordFields.decode(value);
+        String hash = fields.getOrDefault("sha256", "");
+        String expires = fields.get("expires");
+        try {
+            Grant grant = new Grant(
+                    Role.parse(fields.getOrDefault("role", "")),
+                    "true".equals(fields.get("all_pins")),
+                    fields.getOrDefault("publish", ""));
+            return Account.ofKey(fields.getOrDefault("account", ""))
+                    .filter(account -> HASH.matcher(hash).matches()
+                            && TokenText.isId(id)
+                            && id.startsWith(TokenText.idPrefix(account.user())))
+                    .map(account -> new Token(
+                            id,
+                            account,
+                            fields.getOrDefault("name", ""),
+                            grant,
+                            hash,
+                            Instant.parse(fields.getOrDefault("created", "")),
+                            expires == null ? null : Instant.parse(expires)));
+        } catch (IllegalArgumentException | DateTimeException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    byte[] encode() {
+        Map<String, String> fields = new HashMap<>(Map.of(
+                "account", account.key(),
+                "name", name,
+                "role", grant.role().text(),
+                "sha256", hash,
+                "created", created.toString()));
+        if (expires != null) {
+            fields.put("expires", expires.toString());
+        }
+        if (grant.allPins()) {
+            fields.put("all_pins", "true");
+        }
+        if (!grant.publish().isEmpty()) {
+            fields.put("publish", grant.publish());
+        }
+        return RecordFields.encode(fields);
+    }
+
+    boolean isExpired(Instant now) {
+        return expires != null && !now.isBefore(expires);
+    }
+
+    /** Whether a caller has authenticated with this token. */
+    boolean isUsedBy(Caller caller) {
+        return id.equals(caller.attributes().get(ID_ATTRIBUTE));
+    }
+
+    Caller caller() {
+        Map<String, String> attributes = new HashMap<>(Map.of(ID_ATTRIBUTE, id));
+        if (grant.allPins()) {
+            attributes.put(Caller.ALL_PINS, "true");
+        }
+        if (!grant.publish().isEmpty()) {
+            attributes.put(Caller.PUBLISH_NAME, grant.publish());
+        }
+        return new Caller(Caller.Kind.USER, account.user(), grant.role(), "token " + name, attributes);
+    }
+}

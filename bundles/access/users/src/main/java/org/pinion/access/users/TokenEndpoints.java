@@ -1,0 +1,321 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * The endpoints and commands for tokens. Only administrators create tokens. Other callers see those of their own tokens that
+ * permit no more than the one in use. From the role {@code own} on they can revoke these; below it a token revokes only itself.
+ */
+final class TokenEndpoints {
+    private static final String EXPIRE_IN = "expire-in";
+    private static final String NAME_RULE =
+            "1 to 64 letters, digits and the characters . _ -, and begin with a letter or digit";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final int MAX_NAMED_MATCHES = 5;
+    private static final ApiSchema ROLE =
+            ApiSchema.choice(Arrays.stream(Role.values()).map(Role::text).toArray(String[]::new));
+    private static final ApiSchema TOKEN = ApiSchema.OBJECT
+            .field("id", ApiSchema.STRING)
+            .field("name", ApiSchema.STRING)
+            .field("user", ApiSchema.STRING)
+            .field("role", ROLE)
+            .field("all_pins", ApiSchema.BOOLEAN)
+            .optionalField("publish", ApiSchema.STRING)
+            .field("state", ApiSchema.choice("active", "expired", "revoked"))
+            .field("created", ApiSchema.TIME)
+            .optionalField("expires", ApiSchema.TIME)
+            .optionalField("last_used", ApiSchema.TIME.describedAs("Updated at most once an hour"));
+    private static final ApiSchema CREATED = TOKEN.field("token", ApiSchema.STRING.describedAs("Shown only here"))
+            .field("hint", ApiSchema.STRING.describedAs("The next steps, for a person"));
+
+    private final UserStore store;
+    private final LastUses lastUses;
+    private final BooleanSupplier inUse;
+    private final Lockout lockout;
+    private final InstantSource clock;
+
+    TokenEndpoints(UserStore store, LastUses lastUses, BooleanSupplier inUse, InstantSource clock) {
+        this.store = store;
+        this.lastUses = lastUses;
+        this.inUse = inUse;
+        this.lockout = new Lockout(store, clock);
+        this.clock = clock;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.post(
+                                "TokenCreate",
+                                "/tokens",
+                                "Creates a token and shows it once; the first one switches authentication on")
+                        .tag(UserEndpoints.TAG)
+                        .parameters(
+                                Parameter.query("user", ApiSchema.STRING, "The user who owns the token")
+                                        .asRequired(),
+                                Parameter.query(
+                                                "role",
+                                                ROLE,
+                                                "read and add cannot unpin; own also removes the user's own pins; manage covers all pins")
+                                        .asRequired(),
+                                Parameter.query("name", ApiSchema.STRING, "The token's name, such as ci")
+                                        .asRequired(),
+                                Parameter.query(
+                                        EXPIRE_IN,
+                                        ApiSchema.STRING.with("format", "duration"),
+                                        "How long the token is valid, such as 720h; without it, until it is revoked"),
+                                Parameter.query(
+                                        "all-pins", ApiSchema.BOOLEAN, "Lets the token read the pins of all users"),
+                                Parameter.query(
+                                        "publish",
+                                        ApiSchema.STRING,
+                                        "Lets the token publish this one name of the cluster"))
+                        .response(Payload.json(CREATED.named("NewUserToken")))
+                        .command(EndpointCommand.of("tokens create").shownAs("{token}"))
+                        .json(this::create),
+                Endpoint.get("TokenList", "/tokens", "Lists your tokens; administrators see everybody's")
+                        .tag(UserEndpoints.TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .parameters(
+                                Parameter.query("user", ApiSchema.STRING, "Only the tokens of this user"),
+                                Parameter.query("all", ApiSchema.BOOLEAN, "Includes revoked tokens"))
+                        .response(Payload.lines(TOKEN.named("UserToken")))
+                        .command(EndpointCommand.of("tokens ls")
+                                .column("USER", "user")
+                                .column("NAME", "name")
+                                .column("ROLE", "role")
+                                .column("STATE", "state")
+                                .column("EXPIRES", "expires")
+                                .column("LAST USED", "last_used")
+                                .column("ID", "id"))
+                        .json(this::list),
+                Endpoint.delete("TokenRevoke", "/tokens/{name}", "Revokes a token on all peers, for good")
+                        .tag(UserEndpoints.TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .parameters(
+                                Parameter.path("name", "The token's name, or its ID from the list of tokens"),
+                                Parameter.query(
+                                        "user",
+                                        ApiSchema.STRING,
+                                        "The token's owner, if several users have a token of that name"),
+                                Lockout.FORCE)
+                        .response(UserEndpoints.OUTCOME)
+                        .command(EndpointCommand.of("tokens revoke", "name").shownAs("{message}"))
+                        .json(this::revoke));
+    }
+
+    private CompletionStage<Map<String, Object>> create(EndpointCall call) {
+        Account account = UserEndpoints.require(store, call.text("user"));
+        String name = checkName("a token's name", call.text("name"));
+        call.exchange().auditTarget(account.user() + "/" + name + " (" + call.text("role") + ")");
+        if (TokenText.isId(name)) {
+            throw new IllegalArgumentException(
+                    "the name " + name + " looks like the ID of a token; choose another one");
+        }
+        String publish = call.text("publish");
+        Token.Grant grant = new Token.Grant(
+                Role.parse(call.text("role")),
+                call.flag("all-pins"),
+                publish.isEmpty() ? "" : checkName("the name to publish", publish));
+        Instant now = clock.instant();
+        Instant expires = expiry(call.text(EXPIRE_IN), now);
+        if (store.tokens(account).stream().anyMatch(other -> other.name().equals(name) && store.isActive(other, now))) {
+            throw new HttpStatusException(
+                    409,
+                    account.user() + " already has a token named " + name
+                            + "; choose another name, or revoke that token");
+        }
+        String text = TokenText.generate(account.user());
+        Token token = new Token(
+                TokenText.id(text),
+                account,
+                name,
+                grant,
+                HexFormat.of().formatHex(TokenText.sha256(text)),
+                now.truncatedTo(ChronoUnit.SECONDS),
+                expires);
+        Map<String, Object> created = describe(token);
+        created.put("token", text);
+        created.put("hint", hint(token, !inUse.getAsBoolean()));
+        return store.add(token).thenApply(done -> created);
+    }
+
+    private static String checkName(String what, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(what + " must have " + NAME_RULE);
+        }
+        return name;
+    }
+
+    private static @Nullable Instant expiry(String expireIn, Instant now) {
+        if (expireIn.isEmpty()) {
+            return null;
+        }
+        Duration lifetime = GoDuration.parse(expireIn);
+        if (lifetime.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw new IllegalArgumentException(EXPIRE_IN + " is " + expireIn
+                    + "; it must be at least 1s, or be omitted for a token that does not expire");
+        }
+        return now.plus(lifetime).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static String hint(Token token, boolean first) {
+        String hint = "Store this token now; it is not shown again. ipfs-cluster-ctl reads it from CLUSTER_TOKEN.";
+        if (!first) {
+            return hint;
+        }
+        hint +=
+                "\nThis is the cluster's first token, so authentication is now on: the APIs of all peers refuse requests"
+                        + " without credentials, except for the gateway and the metrics.";
+        return token.grant().role() == Role.ADMIN
+                ? hint
+                : hint + "\nThis token cannot administer the cluster; basic_auth_credentials still can. "
+                        + Lockout.RECOVERY;
+    }
+
+    /** Reads one user's tokens at a time. */
+    private Cursor<Map<String, Object>> list(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        boolean all = call.flag("all");
+        Iterator<Token> tokens = visibleTokens(caller, call.text("user")).iterator();
+        return Cursor.of(() -> tokens)
+                .filter(token -> all || !store.isRevoked(token))
+                .map(this::describe);
+    }
+
+    private Stream<Token> visibleTokens(Caller caller, String user) {
+        boolean administrator = caller.role() == Role.ADMIN;
+        if (!administrator && (caller.user().isEmpty() || !(user.isEmpty() || user.equals(caller.user())))) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN, "only administrators have access to the tokens of other users");
+        }
+        List<Account> accounts = administrator
+                ? store.accounts(user.isEmpty() ? "" : UserEndpoints.checkName(user))
+                : store.find(caller.user()).stream().toList();
+        return accounts.stream()
+                .flatMap(account -> store.tokens(account).stream())
+                .filter(token -> token.grant().isHeldBy(caller));
+    }
+
+    private CompletionStage<Map<String, String>> revoke(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        Token token = select(caller, call);
+        call.exchange().auditTarget(token.account().user() + "/" + token.name());
+        if (!caller.role().includes(Role.OWN) && !token.isUsedBy(caller)) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "a token with the role " + caller.role().text() + " can revoke only itself");
+        }
+        String what = "token " + token.name() + " of " + token.account().user();
+        if (store.isRevoked(token)) {
+            return CompletableFuture.completedFuture(Map.of("message", what + " was already revoked"));
+        }
+        lockout.check(call, token::equals);
+        return store.revoke(token, clock.instant()).thenApply(done -> Map.of("message", what + " was revoked"));
+    }
+
+    /** Of several tokens with one name, an active one comes before an expired one, and that before a revoked one. */
+    private Token select(Caller caller, EndpointCall call) {
+        String name = call.text("name");
+        if (!NAME.matcher(name).matches()) {
+            call.exchange().auditTarget("");
+            throw new IllegalArgumentException("give the token's name or ID from \"tokens ls\", not the token itself");
+        }
+        Instant now = clock.instant();
+        List<Token> named = visibleTokens(caller, call.text("user"))
+                .filter(token -> token.name().equals(name) || token.id().equals(name))
+                .toList();
+        List<Token> unrevoked =
+                named.stream().filter(token -> !store.isRevoked(token)).toList();
+        List<Token> active =
+                unrevoked.stream().filter(token -> !token.isExpired(now)).toList();
+        if (active.size() > 1) {
+            throw ambiguous(name, active);
+        }
+        return Stream.of(active, unrevoked, named)
+                .flatMap(List::stream)
+                .findFirst()
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        "there is no token " + name + " among those that \"tokens ls\" shows you"));
+    }
+
+    private static HttpStatusException ambiguous(String name, List<Token> tokens) {
+        String some = tokens.stream()
+                .limit(MAX_NAMED_MATCHES)
+                .map(token -> token.id() + " of " + token.account().user())
+                .collect(Collectors.joining(", "));
+        return new HttpStatusException(
+                409,
+                tokens.size() + " tokens are named " + name + " (" + some
+                        + (tokens.size() > MAX_NAMED_MATCHES ? ", ..." : "")
+                        + "), so none was revoked; add --user, or give the ID instead of the name");
+    }
+
+    private Map<String, Object> describe(Token token) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", token.id());
+        fields.put("name", token.name());
+        fields.put("user", token.account().user());
+        fields.put("role", token.grant().role().text());
+        fields.put("all_pins", token.grant().allPins());
+        if (!token.grant().publish().isEmpty()) {
+            fields.put("publish", token.grant().publish());
+        }
+        fields.put(
+                "state", store.isRevoked(token) ? "revoked" : token.isExpired(clock.instant()) ? "expired" : "active");
+        fields.put("created", token.created().toString());
+        Instant expires = token.expires();
+        if (expires != null) {
+            fields.put("expires", expires.toString());
+        }
+        lastUses.of(token.id())
+                .ifPresent(time -> fields.put(
+                        "last_used", time.truncatedTo(ChronoUnit.SECONDS).toString()));
+        return fields;
+    }
+}

@@ -1,0 +1,125 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+
+/** Checks the text of a token. A cached token costs one hash and no read. Any thread; a miss blocks on the disk. */
+final class TokenVerifier {
+    /** A token's last use is written when the recorded one is older than this. */
+    static final Duration USE_PRECISION = Duration.ofHours(1);
+
+    /** A full cache is emptied. An entry takes about 700 bytes. */
+    private static final int MAX_CACHED = 20_000;
+
+    private final UserStore store;
+    private final LastUses lastUses;
+    private final InstantSource clock;
+
+    /** Invalidation replaces the map, so that a read that raced with a revocation is cached only in the discarded one. */
+    private volatile Map<String, Verified> cache = new ConcurrentHashMap<>();
+
+    private static final class Verified {
+        final Token token;
+        final Caller caller;
+        final byte[] hash;
+        final boolean revoked;
+        volatile Instant nextUseReport;
+
+        Verified(Token token, boolean revoked, Instant nextUseReport) {
+            this.token = token;
+            this.caller = token.caller();
+            this.hash = HexFormat.of().parseHex(token.hash());
+            this.revoked = revoked;
+            this.nextUseReport = nextUseReport;
+        }
+    }
+
+    TokenVerifier(UserStore store, LastUses lastUses, InstantSource clock) {
+        this.store = store;
+        this.lastUses = lastUses;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns the caller of a valid token. Only somebody who has the secret learns why a known token is refused.
+     *
+     * @throws ClusterException {@code UNAUTHORIZED}, or {@code UNAVAILABLE} while the records cannot be read
+     */
+    Caller verify(String text) {
+        if (text.length() != TokenText.LENGTH) {
+            throw refused("the token has " + text.length() + " characters instead of " + TokenText.LENGTH
+                    + "; copy all of it, and nothing else");
+        }
+        Verified known = lookUp(TokenText.id(text));
+        if (known == null || !MessageDigest.isEqual(known.hash, TokenText.sha256(text))) {
+            throw refused(
+                    "the token is unknown; it is mistyped, belongs to another cluster, or has not reached this peer yet");
+        }
+        if (known.revoked) {
+            throw refused("the token has been revoked; ask an administrator for a new one");
+        }
+        Instant now = clock.instant();
+        if (known.token.isExpired(now)) {
+            throw refused("the token expired at " + known.token.expires() + "; ask an administrator for a new one");
+        }
+        if (now.isAfter(known.nextUseReport)) {
+            known.nextUseReport = now.plus(USE_PRECISION);
+            lastUses.used(known.token.id(), now);
+        }
+        return known.caller;
+    }
+
+    /** Forgets everything that has been read. Never blocks. */
+    void invalidate() {
+        cache = new ConcurrentHashMap<>();
+    }
+
+    private @Nullable Verified lookUp(String id) {
+        Map<String, Verified> current = cache;
+        Verified known = current.get(id);
+        if (known != null) {
+            return known;
+        }
+        // Tokens are listed by user, so one without its user's record would work unseen.
+        Token token =
+                store.token(id).filter(found -> store.wasAdded(found.account())).orElse(null);
+        if (token == null) {
+            return null;
+        }
+        known = new Verified(
+                token,
+                store.isRevoked(token),
+                lastUses.of(id).orElse(Instant.EPOCH).plus(USE_PRECISION));
+        if (current.size() >= MAX_CACHED) {
+            current.clear();
+        }
+        current.put(id, known);
+        return known;
+    }
+
+    private static ClusterException refused(String reason) {
+        return new ClusterException(ErrorCode.UNAUTHORIZED, reason);
+    }
+}

@@ -1,0 +1,149 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.flow.Cursor;
+
+/** The endpoints and commands for users. All of them are for administrators. */
+final class UserEndpoints {
+    static final String TAG = "Users";
+    static final Payload OUTCOME =
+            Payload.json(ApiSchema.OBJECT.field("message", ApiSchema.STRING).optionalField("hint", ApiSchema.STRING));
+
+    private static final String REUSE_NAME = "reuse-name";
+    private static final ApiSchema USER = ApiSchema.OBJECT
+            .field("name", ApiSchema.STRING)
+            .optionalField("created", ApiSchema.TIME)
+            .field("tokens", ApiSchema.INTEGER.describedAs("How many of the user's tokens are active"))
+            .named("User");
+
+    private final UserStore store;
+    private final Lockout lockout;
+    private final InstantSource clock;
+
+    UserEndpoints(UserStore store, InstantSource clock) {
+        this.store = store;
+        this.lockout = new Lockout(store, clock);
+        this.clock = clock;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.post("UserAdd", "/users/{name}", "Adds a user, who can then be given tokens")
+                        .tag(TAG)
+                        .parameters(
+                                Parameter.path(
+                                        "name", "Up to 64 lower-case letters, digits and . _ - @, such as alice"),
+                                Parameter.query(
+                                        REUSE_NAME,
+                                        ApiSchema.BOOLEAN,
+                                        "Takes over the name of a removed user, with their pins and quota but not their tokens"))
+                        .response(OUTCOME)
+                        .command(EndpointCommand.of("users add", "name").shownAs("{message}"))
+                        .json(this::add),
+                Endpoint.get("UserList", "/users", "Lists the users")
+                        .tag(TAG)
+                        .response(Payload.lines(USER))
+                        .command(EndpointCommand.of("users ls")
+                                .column("NAME", "name")
+                                .column("TOKENS", "tokens")
+                                .column("CREATED", "created"))
+                        .json(call -> Cursor.of(store.accounts(""))
+                                .filter(account -> !store.isRemoved(account))
+                                .map(this::describe)),
+                Endpoint.delete(
+                                "UserRemove",
+                                "/users/{name}",
+                                "Removes a user and revokes their tokens; their pins stay")
+                        .tag(TAG)
+                        .parameters(Parameter.path("name", "The user's name"), Lockout.FORCE)
+                        .response(OUTCOME)
+                        .command(EndpointCommand.of("users rm", "name").shownAs("{message}"))
+                        .json(this::remove));
+    }
+
+    /** The account of a user, or 404. */
+    static Account require(UserStore store, String user) {
+        return store.find(checkName(user))
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        "there is no user " + user + "; \"users ls\" lists the users, and \"users add\" adds one"));
+    }
+
+    /** The error does not repeat the text, which may be a token that was pasted into the wrong place. */
+    static String checkName(String user) {
+        if (!Account.isName(user)) {
+            throw new IllegalArgumentException("a user's name must have 1 to 64 lower-case letters, digits and the"
+                    + " characters . _ - @, and begin with a letter or digit");
+        }
+        return user;
+    }
+
+    private CompletionStage<Map<String, String>> add(EndpointCall call) {
+        String user = checkName(call.text("name"));
+        Account account = store.currentAccount(user);
+        if (store.wasAdded(account)) {
+            throw new HttpStatusException(409, "the user " + user + " already exists");
+        }
+        if (account.generation() > 0 && !call.flag(REUSE_NAME)) {
+            throw new HttpStatusException(
+                    409,
+                    "the name " + user
+                            + " belonged to a removed user, whose pins are kept under it; choose another name; --"
+                            + REUSE_NAME + " hands those pins to the new user");
+        }
+        return store.add(account, clock.instant()).thenApply(done -> Map.of("message", "user " + user + " was added"));
+    }
+
+    private CompletionStage<Map<String, String>> remove(EndpointCall call) {
+        Account account = require(store, call.text("name"));
+        lockout.check(call, token -> token.account().equals(account));
+        String user = account.user();
+        return store.remove(account, clock.instant())
+                .thenApply(done -> Map.of(
+                        "message",
+                        "user " + user + " was removed, and their tokens are revoked",
+                        "hint",
+                        "Their content stays pinned. \"requests ls --user " + user + "\" lists it, and \"requests rm "
+                                + user + "\" gives it up."));
+    }
+
+    private Map<String, Object> describe(Account account) {
+        Instant now = clock.instant();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", account.user());
+        store.addedAt(account).ifPresent(time -> fields.put("created", time.toString()));
+        fields.put(
+                "tokens",
+                store.tokens(account).stream()
+                        .filter(token -> store.isActive(token, now))
+                        .count());
+        return fields;
+    }
+}

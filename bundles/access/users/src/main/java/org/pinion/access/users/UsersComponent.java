@@ -1,0 +1,130 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.Authenticator;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Users;
+import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
+
+/** Authenticates the cluster's own tokens, and serves the endpoints for users and tokens. It has no settings. */
+@Component(
+        name = "org.pinion.access.users",
+        service = {Authenticator.class, Users.class, EndpointProvider.class, RecordListener.class},
+        immediate = true)
+public final class UsersComponent implements Authenticator, Users, EndpointProvider, RecordListener {
+    private static final int MAX_TASKS = 64;
+
+    private final Runnable closeParts;
+    private final InstantSource clock;
+    private final Lane lane;
+    private final UserStore store;
+    private final LastUses lastUses;
+    private final TokenVerifier verifier;
+    private final FirstToken firstToken;
+
+    /** Starts without waiting for the records. */
+    @Activate
+    public UsersComponent(BundleContext context, @Reference PeerFolder folder, @Reference Executors executors) {
+        this(new Parts(context), folder.own(), executors);
+    }
+
+    private UsersComponent(Parts parts, Path folder, Executors executors) {
+        this(parts.of(ClusterRecords.class), parts::close, folder, executors);
+    }
+
+    UsersComponent(Part<ClusterRecords> records, Runnable closeParts, Path folder, Executors executors) {
+        this.closeParts = closeParts;
+        clock = executors.clock();
+        lane = executors.lane("access.users", MAX_TASKS);
+        store = new UserStore(records);
+        lastUses = new LastUses(store, lane);
+        verifier = new TokenVerifier(store, lastUses, clock);
+        firstToken = new FirstToken(folder.resolve("tokens-in-use"), store, lane);
+        Runnable reread = () -> {
+            verifier.invalidate();
+            lane.executeAlways(() -> firstToken.search(records));
+        };
+        records.listen(reread);
+        reread.run();
+    }
+
+    @Override
+    public String name() {
+        return "tokens";
+    }
+
+    @Override
+    public boolean isInUse() {
+        return firstToken.wasCreated();
+    }
+
+    @Override
+    public Optional<Caller> authenticate(String bearerToken, Exchange.Request request) {
+        return bearerToken.startsWith(TokenText.PREFIX) ? Optional.of(verifier.verify(bearerToken)) : Optional.empty();
+    }
+
+    @Override
+    public boolean exists(String user) {
+        return store.find(user).isPresent();
+    }
+
+    @Override
+    public boolean wasRemoved(String user) {
+        return Account.isName(user) && store.isRemoved(new Account(user, 0)) && !exists(user);
+    }
+
+    @Override
+    public void changed(String table, String key) {
+        if (table.equals(UserStore.TOKENS)) {
+            firstToken.created();
+            verifier.invalidate();
+        } else if (table.equals(UserStore.REVOCATIONS)) {
+            verifier.invalidate();
+        }
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, clock).endpoints());
+        all.addAll(new TokenEndpoints(store, lastUses, this::isInUse, clock).endpoints());
+        return all;
+    }
+
+    /** Last uses that are still unwritten are dropped. */
+    @Deactivate
+    public void close() {
+        closeParts.run();
+        lane.close();
+    }
+}
