@@ -13,7 +13,6 @@
  */
 package org.pinion.invitations;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.pinion.spi.ClusterException;
@@ -30,10 +29,9 @@ final class CallerCheck {
 
     private CallerCheck() {}
 
-    /** Throws a {@link ClusterException} unless the caller is authenticated or local. */
+    /** Throws a {@link ClusterException} unless the caller is authenticated or local. The server has checked the role. */
     static void require(Exchange exchange) {
-        // The server issues tokens only to callers whose credentials it has checked.
-        if (exchange.token(Duration.ofSeconds(1)).isEmpty() && !isLocal(exchange.request())) {
+        if (!exchange.caller().isAuthenticated() && !isLocal(exchange.request())) {
             throw new ClusterException(
                     ErrorCode.FORBIDDEN,
                     "an invitation gives access to the cluster secret, and this API has no basic_auth_credentials; set"

@@ -40,4 +40,21 @@ public interface Authenticator {
      *     checked now. The client sees the message.
      */
     Optional<Caller> authenticate(String bearerToken, Exchange.Request request);
+
+    /**
+     * Whether {@link #authenticate} may block for this credential. If no authenticator may, the server checks the credential on
+     * its I/O thread, which saves a thread hand-off. Never blocks.
+     */
+    default boolean mayBlock(String bearerToken) {
+        return true;
+    }
+
+    /**
+     * Whether credentials can be withdrawn before they expire. The server then calls {@link #authenticate} again twice a second
+     * for every running request, and ends the request when it is rejected. Otherwise it does so only for event streams, and an
+     * upload or download may outlast its credential.
+     */
+    default boolean isRevocable() {
+        return true;
+    }
 }

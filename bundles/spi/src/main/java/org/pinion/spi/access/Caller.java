@@ -63,6 +63,11 @@ public record Caller(Kind kind, String user, Role role, String credential, Map<S
         return new Caller(Kind.USER, user, role, credential, Map.of());
     }
 
+    /** Whether a credential was checked. It was not for the operator of an API that requires no authentication. */
+    public boolean isAuthenticated() {
+        return kind == Kind.USER || (kind == Kind.OPERATOR && !credential.isEmpty());
+    }
+
     /** Whether the caller may read the pins and events of all users. */
     public boolean seesAllPins() {
         return kind != Kind.ANONYMOUS && (role.includes(Role.MANAGE) || "true".equals(attributes.get(ALL_PINS)));

@@ -13,6 +13,8 @@
  */
 package org.pinion.spi.access;
 
+import java.util.Arrays;
+import java.util.Optional;
 import org.pinion.spi.endpoint.Permission;
 
 /**
@@ -37,5 +39,14 @@ public record Requirement(Permission permission, boolean callerScoped) {
     /** For a handler that can reveal or change anybody's pins. */
     public static Requirement unscoped(Permission permission) {
         return new Requirement(permission, false);
+    }
+
+    /** The least role of a user without attributes that meets this requirement; empty if no authentication is required. */
+    public Optional<Role> leastRole() {
+        return permission == Permission.NONE
+                ? Optional.empty()
+                : Arrays.stream(Role.values())
+                        .filter(role -> Caller.user("", role, "").meets(this))
+                        .findFirst();
     }
 }

@@ -80,7 +80,9 @@ public interface Exchange {
      * A bearer token that authenticates as the caller of this request.
      *
      * @param lifetime how long it is valid; null = as long as the caller's password
-     * @return empty if the API wants no credentials
+     * @return empty if the caller has not authenticated
+     * @throws org.pinion.spi.ClusterException {@code FORBIDDEN} unless the caller is in {@code basic_auth_credentials}, because the
+     *     token would outlive the revocation of any other credential
      */
     default Optional<String> token(@Nullable Duration lifetime) {
         return Optional.empty();

@@ -35,18 +35,25 @@ public interface HttpApi {
     /** Listeners, authentication, limits. */
     HttpSettings settings();
 
+    /** Whether the API requires authentication; read for every request. A section that includes the template {@code access} sets it. */
+    default AccessSettings access() {
+        return AccessSettings.DEFAULT;
+    }
+
     /** The routes; the first that fits is taken. */
     List<Route> routes();
 
     /**
      * What a request requires of its caller. By default, a route for {@link Route.Access#ANYONE} requires nothing and every other
-     * is for administrators. Must not block.
+     * is for administrators. {@code OPTIONS} requires nothing, because browsers send preflights without credentials; only an API
+     * with an {@link #otherwise} handler is asked about that method. Must not block.
      *
      * @param route the route that fits; null for a request that goes to {@link #otherwise}
      * @param request for an API whose routes serve several commands
      */
     default Requirement requirement(@Nullable Route route, Exchange.Request request) {
-        return route != null && route.access() == Route.Access.ANYONE ? Requirement.NONE : Requirement.ADMIN;
+        boolean open = request.method().equals("OPTIONS") || (route != null && route.access() == Route.Access.ANYONE);
+        return open ? Requirement.NONE : Requirement.ADMIN;
     }
 
     /**
@@ -75,7 +82,8 @@ public interface HttpApi {
 
     /**
      * Takes every request that no route fits, whatever its method and path. An API that has one speaks for somebody else:
-     * preflights come here too, and answers carry no header of the server's own.
+     * preflights come here too, and answers carry no header of the server's own. While the API requires authentication, the
+     * server removes the header {@code Authorization} from its requests.
      */
     default Optional<Route.Handler> otherwise() {
         return Optional.empty();

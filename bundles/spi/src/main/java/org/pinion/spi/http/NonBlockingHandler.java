@@ -18,8 +18,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A handler that can start a request without blocking, so the server may call it on the selector thread. That saves a thread
- * hand-off, and the route is still answered when every worker thread is busy. A route whose credentials have to be checked is
- * always called on a worker thread.
+ * hand-off, and the route is still answered when every worker thread is busy. A request is on a worker thread if the
+ * check of its credential may block.
  */
 @ConsumerType
 @FunctionalInterface

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -36,9 +37,12 @@ import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -74,6 +78,7 @@ public final class GatewayApi implements HttpApi {
 
     private final HttpSettingsReader reader;
     private volatile HttpSettings settings;
+    private volatile AccessSettings access;
     private final EmbeddedNode node;
     private final Executors executors;
     private final Workers workers;
@@ -88,6 +93,7 @@ public final class GatewayApi implements HttpApi {
             @Reference Executors executors) {
         this.reader = reader;
         this.settings = read(reader, section);
+        this.access = AccessSettings.of(section).publicByDefault();
         this.node = new EmbeddedNode(context);
         this.executors = executors;
         this.workers = executors.workers("api.gateway", MAX_RUNNING, MAX_WAITING);
@@ -97,6 +103,7 @@ public final class GatewayApi implements HttpApi {
     @Modified
     void modified(Map<String, Object> section) {
         settings = read(reader, section);
+        access = AccessSettings.of(section).publicByDefault();
     }
 
     /** Stops the running requests. */
@@ -114,6 +121,17 @@ public final class GatewayApi implements HttpApi {
     @Override
     public HttpSettings settings() {
         return settings;
+    }
+
+    @Override
+    public AccessSettings access() {
+        return access;
+    }
+
+    /** Content is public by its CID, so every user may read it. */
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return Requirement.scoped(Permission.READ);
     }
 
     @Override

@@ -39,6 +39,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -71,6 +72,7 @@ public final class KuboRpcApi implements HttpApi {
 
     private final HttpSettings settings;
     private final Access access;
+    private final AccessSettings authentication;
     private final Executors executors;
     private final EmbeddedNode node;
     private final Workers workers;
@@ -85,6 +87,7 @@ public final class KuboRpcApi implements HttpApi {
             @Reference Executors executors) {
         settings = settings(section, reader);
         access = new Access(settings);
+        authentication = AccessSettings.of(section);
         String profile = profile(section);
         this.executors = executors;
         node = new EmbeddedNode(context);
@@ -154,6 +157,11 @@ public final class KuboRpcApi implements HttpApi {
     @Override
     public HttpSettings settings() {
         return settings;
+    }
+
+    @Override
+    public AccessSettings access() {
+        return authentication;
     }
 
     /** As in Kubo: clients put long lists of CIDs into it. */

@@ -13,7 +13,6 @@
  */
 package org.pinion.api.restapi;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pinion.spi.ClusterException;
@@ -28,7 +27,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /**
- * The only route that reveals the cluster secret. It serves authenticated users or, on an API without credentials, clients on
+ * The only route that reveals the cluster secret. It serves authenticated administrators or, on an API without credentials, clients on
  * this machine, and never a web page. It is a POST because browsers send {@code Origin} with every POST, also after DNS
  * rebinding, and because the default CORS rules let every page read the response to a GET.
  */
@@ -58,17 +57,12 @@ final class FollowerTemplateRoute {
         if (request.header("origin").isPresent()) {
             throw forbidden("is never sent to a web page; use ipfs-cluster-ctl follower-template");
         }
-        if (!(exchange instanceof InProcessExchange) && !isAuthenticated(exchange) && !isLocal(request)) {
+        if (!exchange.caller().isAuthenticated() && !isLocal(request)) {
             throw forbidden("this API has no basic_auth_credentials; run ipfs-cluster-ctl follower-template on the"
                     + " peer's machine, against a loopback address or a Unix socket and not through a proxy");
         }
         exchange.header("Cache-Control", "no-store");
         return Replies.later(exchange, templates.call(FollowerTemplates::create), FollowerTemplateRoute::write);
-    }
-
-    /** The server issues tokens only to callers whose credentials it has checked. */
-    private static boolean isAuthenticated(Exchange exchange) {
-        return exchange.token(Duration.ofSeconds(1)).isPresent();
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 
 /** An exchange with a changed request; everything else goes to the original. */
@@ -45,6 +46,16 @@ class ForwardingExchange implements Exchange {
     @Override
     public Request request() {
         return request;
+    }
+
+    @Override
+    public Caller caller() {
+        return exchange.caller();
+    }
+
+    @Override
+    public void auditTarget(String target) {
+        exchange.auditTarget(target);
     }
 
     @Override

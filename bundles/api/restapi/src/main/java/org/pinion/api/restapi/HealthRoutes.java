@@ -22,6 +22,8 @@ import java.util.function.BiConsumer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc;
+import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Components;
 import org.pinion.spi.cluster.Components.Row;
@@ -49,6 +51,7 @@ final class HealthRoutes {
     private final Part<Bandwidth> bandwidth;
     private final Part<Quorum> quorum;
     private final Part<ClusterHealth> troubles;
+    private final Part<ApiAuthentication> authentication;
 
     HealthRoutes(Parts parts) {
         peers = parts.of(Peers.class);
@@ -57,6 +60,7 @@ final class HealthRoutes {
         bandwidth = parts.of(Bandwidth.class);
         quorum = parts.of(Quorum.class);
         troubles = parts.of(ClusterHealth.class);
+        authentication = parts.of(ApiAuthentication.class);
     }
 
     List<Endpoint> endpoints() {
@@ -117,6 +121,7 @@ final class HealthRoutes {
                 Endpoint.post("GetToken", "/token", "Issues a bearer token for the caller")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(Parameter.query(
                                 "expire-in",
                                 ApiSchema.STRING,
@@ -242,7 +247,7 @@ final class HealthRoutes {
     /** Whether the peer can do its work; who answers at all is alive, which {@code /health} tells. */
     private CompletionStage<Void> ready(Exchange exchange) {
         List<String> missing = missingParts();
-        List<Problem> problems = problems();
+        List<Problem> problems = problems(exchange.caller());
         boolean isReady = missing.isEmpty();
         return Replies.document(exchange, isReady ? 200 : ErrorCode.UNAVAILABLE.httpStatus(), out -> {
             out.raw('{');
@@ -258,9 +263,17 @@ final class HealthRoutes {
         });
     }
 
-    private List<Problem> problems() {
+    /** The texts of problems can name CIDs, which a cluster with users shows only to callers who see all pins. */
+    private List<Problem> problems(Caller caller) {
         Health cluster = health.now();
-        return cluster == null ? List.of() : cluster.problems();
+        List<Problem> all = cluster == null ? List.of() : cluster.problems();
+        ApiAuthentication state = authentication.now();
+        if (caller.seesAllPins() || (state != null && !state.isInUse())) {
+            return all;
+        }
+        return all.stream()
+                .map(problem -> new Problem(problem.code(), "the role manage sees the details", problem.since()))
+                .toList();
     }
 
     private static <T> CompletionStage<Void> array(Exchange exchange, List<T> items, BiConsumer<JsonBuffer, T> item) {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
@@ -30,6 +31,8 @@ import org.pinion.spi.http.Route;
  * until the first write, so that a failure can still replace it.
  */
 final class InProcessExchange extends ForwardingExchange {
+    private static final Caller IN_PROCESS = Caller.operator("", "in-process");
+
     private final Exchange caller;
     private final List<Runnable> head = new ArrayList<>();
     private boolean hasErrorTrailer;
@@ -38,6 +41,13 @@ final class InProcessExchange extends ForwardingExchange {
     InProcessExchange(Exchange caller, Map<String, String> variables) {
         super(caller, variables, caller.request().headers());
         this.caller = caller;
+    }
+
+    /** Code inside the peer is the operator, unless it names a caller. */
+    @Override
+    public Caller caller() {
+        Caller named = super.caller();
+        return named.kind() == Caller.Kind.ANONYMOUS ? IN_PROCESS : named;
     }
 
     /** Runs a handler and reports its failure as {@link EndpointRegistry#dispatch} specifies. */

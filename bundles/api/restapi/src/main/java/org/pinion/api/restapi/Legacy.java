@@ -17,6 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Requirement;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -55,6 +58,16 @@ final class Legacy implements HttpApi {
     @Override
     public HttpSettings settings() {
         return settings;
+    }
+
+    @Override
+    public AccessSettings access() {
+        return api.access();
+    }
+
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return api.requirement(route, request);
     }
 
     @Override

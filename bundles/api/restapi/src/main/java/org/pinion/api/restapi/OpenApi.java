@@ -48,6 +48,7 @@ final class OpenApi {
         return Endpoint.get("OpenApi", "/openapi.json", "Describes this API in OpenAPI 3.1")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
+                .callerScoped()
                 .response(Payload.json(ApiSchema.OBJECT))
                 .json(call -> new OpenApi().document(endpoints.get()));
     }
@@ -63,7 +64,7 @@ final class OpenApi {
         }
         Map<String, Object> schemes = object(
                 "basic", object("type", "http", "scheme", "basic"),
-                "bearer", object("type", "http", "scheme", "bearer", "bearerFormat", "JWT"));
+                "bearer", object("type", "http", "scheme", "bearer"));
         return object(
                 "openapi", "3.1.0",
                 "info", object("title", "Pinion: the REST API of a cluster peer", "version", Versions.FULL),
@@ -81,6 +82,7 @@ final class OpenApi {
                 "x-permission", endpoint.permission(),
                 "parameters",
                         endpoint.parameters().stream().map(this::parameter).toList());
+        endpoint.requirement().leastRole().ifPresent(role -> operation.put("x-role", role.text()));
         if (endpoint.permission() == Permission.NONE) {
             operation.put("security", List.of());
         }

@@ -15,6 +15,7 @@ package org.pinion.api.restapi;
 
 import java.util.ArrayList;
 import java.util.Dictionary;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.EndpointRegistry;
@@ -58,7 +60,14 @@ import org.slf4j.LoggerFactory;
 public final class PeerEndpoints implements EndpointRegistry, ProblemSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestApi.PID);
 
-    private record Snapshot(long revision, EndpointTable table, List<Route> routes, List<Problem> problems) {}
+    private record Snapshot(
+            long revision,
+            EndpointTable table,
+            List<Route> routes,
+            Map<RouteKey, Requirement> requirements,
+            List<Problem> problems) {}
+
+    private record RouteKey(String name, String method, String path) {}
 
     private final Executors executors;
     private final Parts parts;
@@ -85,6 +94,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         all.addAll(new BulkRoutes(parts, pins, executors).endpoints());
         all.addAll(new StateRoutes(parts, executors).endpoints());
         all.add(new FollowerTemplateRoute(parts).endpoint());
+        all.add(WhoAmI.endpoint());
         all.add(events.endpoint());
         all.add(OpenApi.endpoint(this::endpoints));
         all.add(CommandList.endpoint(this::endpoints));
@@ -163,8 +173,12 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
                             ? executors.clock().instant()
                             : before.get(0).since()));
         }
+        Map<RouteKey, Requirement> requirements = new HashMap<>();
+        for (Endpoint endpoint : table.endpoints()) {
+            requirements.put(new RouteKey(endpoint.name(), endpoint.method(), endpoint.path()), endpoint.requirement());
+        }
         return new Snapshot(
-                revision, table, table.endpoints().stream().map(this::route).toList(), problems);
+                revision, table, table.endpoints().stream().map(this::route).toList(), requirements, problems);
     }
 
     private Route route(Endpoint endpoint) {
@@ -177,6 +191,12 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
 
     List<Route> routes() {
         return current.routes;
+    }
+
+    /** A route whose endpoint has just been removed is for administrators. */
+    Requirement requirement(Route route) {
+        return current.requirements.getOrDefault(
+                new RouteKey(route.name(), route.method(), route.path()), Requirement.ADMIN);
     }
 
     long revision() {
@@ -204,6 +224,9 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
             Map<String, String> variables = PathPattern.of(route.path()).match(request.path());
             if (variables != null && route.method().equals(request.method())) {
                 InProcessExchange call = new InProcessExchange(exchange, variables);
+                if (!call.caller().meets(requirement(route))) {
+                    return Replies.error(exchange, 403, "forbidden: the caller's role does not allow " + route.name());
+                }
                 running.add(call);
                 return call.run(route.handler()).whenComplete((done, failure) -> running.remove(call));
             }

@@ -26,6 +26,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.Requirement;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -49,6 +51,7 @@ public final class RestApi implements HttpApi {
     private final BundleContext context;
     private final PeerEndpoints endpoints;
     private volatile HttpSettings settings;
+    private volatile AccessSettings access;
     private volatile Optional<HttpSettings> legacySettings;
     private @Nullable ServiceRegistration<HttpApi> legacy;
 
@@ -63,6 +66,7 @@ public final class RestApi implements HttpApi {
         this.reader = reader;
         this.endpoints = endpoints;
         this.settings = RestSettings.of(section, reader);
+        this.access = AccessSettings.of(section);
         this.legacySettings = RestSettings.legacy(section, reader);
         openLegacy();
     }
@@ -72,6 +76,7 @@ public final class RestApi implements HttpApi {
     synchronized void modified(Map<String, Object> section) {
         HttpSettings changed = RestSettings.of(section, reader);
         Optional<HttpSettings> old = RestSettings.legacy(section, reader);
+        access = AccessSettings.of(section);
         settings = changed;
         if (!old.equals(legacySettings)) {
             legacySettings = old;
@@ -106,6 +111,16 @@ public final class RestApi implements HttpApi {
     @Override
     public HttpSettings settings() {
         return settings;
+    }
+
+    @Override
+    public AccessSettings access() {
+        return access;
+    }
+
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return route == null ? Requirement.ADMIN : endpoints.requirement(route);
     }
 
     @Override

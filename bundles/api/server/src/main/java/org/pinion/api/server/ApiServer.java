@@ -28,6 +28,7 @@ import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.api.server.dispatch.PlainTextErrorHandler;
 import org.pinion.api.server.dispatch.RequestDispatcher;
@@ -91,7 +92,16 @@ public final class ApiServer implements RunningServer {
      * @throws IOException if a listener cannot be opened; the message names its address
      */
     public static ApiServer open(HttpApi api, InstantSource clock) throws IOException {
-        return open(new ApiHandler(api, clock, List::of), api.settings().listen(), List.of());
+        return open(api, AccessControl.inMemory(clock, List.of(), null));
+    }
+
+    /**
+     * Opens all listeners of an API, or none, with the given authenticators and audit log.
+     *
+     * @throws IOException if a listener cannot be opened; the message names its address
+     */
+    public static ApiServer open(HttpApi api, AccessControl access) throws IOException {
+        return open(new ApiHandler(api, access, List::of), api.settings().listen(), List.of());
     }
 
     /**
@@ -148,7 +158,7 @@ public final class ApiServer implements RunningServer {
      * @throws IllegalStateException if the host already has a handler for the protocol
      */
     public static ApiServer open(HttpApi api, InstantSource clock, Host host) throws IOException {
-        return open(new ApiHandler(api, clock, List::of), host);
+        return open(new ApiHandler(api, AccessControl.inMemory(clock, List.of(), null), List::of), host);
     }
 
     /** Serves a handler on a libp2p host, and closes its request log on failure. */

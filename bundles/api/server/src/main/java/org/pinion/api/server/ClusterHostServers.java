@@ -18,7 +18,6 @@ import static org.osgi.service.component.annotations.ReferenceCardinality.OPTION
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 import static org.osgi.service.component.annotations.ReferencePolicyOption.GREEDY;
 
-import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +28,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.consensus.Consensus;
@@ -50,7 +50,7 @@ public final class ClusterHostServers {
     private static final String SERVED = "restapi";
 
     private final ServerRegistry servers;
-    private final InstantSource clock;
+    private final AccessControl access;
     private final Lane retries;
     private final Host host;
     private final Set<HttpApi> apis = new HashSet<>();
@@ -65,10 +65,11 @@ public final class ClusterHostServers {
     public ClusterHostServers(
             BundleContext bundles,
             @Reference Executors executors,
+            @Reference PeerAccess access,
             @Reference(target = "(pinion.host=cluster)") Host host) {
-        this.clock = executors.clock();
+        this.access = access.control();
         this.retries = executors.lane("api.server.clusterhost", 1);
-        this.servers = new ServerRegistry(bundles, clock, retries, retries);
+        this.servers = new ServerRegistry(bundles, executors.clock(), retries, retries);
         this.host = host;
     }
 
@@ -116,7 +117,7 @@ public final class ClusterHostServers {
         servers.open(
                 api,
                 before -> new ServerRegistry.Opened(
-                        ApiServer.open(new ApiHandler(api, clock, () -> listeners), host), null));
+                        ApiServer.open(new ApiHandler(api, access, () -> listeners), host), null));
     }
 
     @Deactivate

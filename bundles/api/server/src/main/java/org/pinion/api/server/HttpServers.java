@@ -17,7 +17,6 @@ import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIP
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +30,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.server.ApiServer.GuestRegistration;
+import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.api.server.dispatch.StoppedApis;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -52,7 +52,7 @@ public final class HttpServers implements ProblemSource {
     private static final int MAX_CLOSING = 64;
 
     private final ServerRegistry servers;
-    private final InstantSource clock;
+    private final AccessControl access;
     private final Workers closing;
     private final Lane retries;
     /** The bindings of the APIs that are served; guarded by the lock of {@code servers}. */
@@ -66,11 +66,11 @@ public final class HttpServers implements ProblemSource {
 
     /** Opens nothing; APIs are bound through {@link #addApi}. */
     @Activate
-    public HttpServers(BundleContext bundles, @Reference Executors executors) {
-        this.clock = executors.clock();
+    public HttpServers(BundleContext bundles, @Reference Executors executors, @Reference PeerAccess access) {
+        this.access = access.control();
         this.closing = executors.workers("api.server.closing", 2, MAX_CLOSING);
         this.retries = executors.lane("api.server", MAX_CLOSING);
-        this.servers = new ServerRegistry(bundles, clock, retries, closing);
+        this.servers = new ServerRegistry(bundles, executors.clock(), retries, closing);
     }
 
     /** Opens an API's listeners or shares those of other APIs. A failure is logged, published and retried. */
@@ -125,7 +125,7 @@ public final class HttpServers implements ProblemSource {
     }
 
     private ApiHandler handler(HttpApi api) throws IOException {
-        return new ApiHandler(api, clock, () -> listeners, stoppedApis);
+        return new ApiHandler(api, access, () -> listeners, stoppedApis);
     }
 
     /** Returns the servers of other APIs that listen at some of the addresses, each with those addresses. */

@@ -17,7 +17,6 @@ import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIP
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +26,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Host;
@@ -51,7 +51,7 @@ public final class OwnHostServers implements ProblemSource {
     private static final int MAX_RETRIES = 64;
 
     private final ServerRegistry servers;
-    private final InstantSource clock;
+    private final AccessControl access;
     private final Lane retries;
     private final HostFactory hosts;
 
@@ -61,10 +61,14 @@ public final class OwnHostServers implements ProblemSource {
 
     /** Opens nothing; APIs are bound through {@link #addApi}. */
     @Activate
-    public OwnHostServers(BundleContext bundles, @Reference Executors executors, @Reference HostFactory hosts) {
-        this.clock = executors.clock();
+    public OwnHostServers(
+            BundleContext bundles,
+            @Reference Executors executors,
+            @Reference PeerAccess access,
+            @Reference HostFactory hosts) {
+        this.access = access.control();
         this.retries = executors.lane("api.server.ownhost", MAX_RETRIES);
-        this.servers = new ServerRegistry(bundles, clock, retries, retries);
+        this.servers = new ServerRegistry(bundles, executors.clock(), retries, retries);
         this.hosts = hosts;
     }
 
@@ -134,7 +138,7 @@ public final class OwnHostServers implements ProblemSource {
         Host host = hosts.open(
                 HostSettings.of(own.key()).withListen(own.listen()).withVersions("pinion/" + Versions.FULL, ""));
         try {
-            return new OnHost(own, ApiServer.open(new ApiHandler(api, clock, () -> listeners), host), host);
+            return new OnHost(own, ApiServer.open(new ApiHandler(api, access, () -> listeners), host), host);
         } catch (IOException | RuntimeException e) {
             host.close();
             throw e;

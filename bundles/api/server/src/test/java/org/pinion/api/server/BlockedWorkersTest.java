@@ -204,7 +204,7 @@ class BlockedWorkersTest {
     }
 
     @Test
-    void aNonBlockingRouteRunsOnAnIoThreadUnlessCredentialsAreChecked() throws Exception {
+    void aNonBlockingRouteRunsOnAnIoThreadAlsoWhenAPasswordIsChecked() throws Exception {
         open();
         assertThat(Surroundings.get(server.addresses().get(0), "/thread")).contains("pinion-api-server-blocking-io-");
         server.close();
@@ -212,7 +212,7 @@ class BlockedWorkersTest {
         settings = EchoApi.with(settings, Optional.empty(), Map.of("u", "p"), Optional.empty());
         open();
         assertThat(Surroundings.get(server.addresses().get(0), "/thread", "Authorization: Basic dTpw\r\n"))
-                .containsPattern("pinion-api-server-blocking-\\d+");
+                .contains("pinion-api-server-blocking-io-");
     }
 
     @Test

@@ -38,7 +38,7 @@ class HttpServersTest {
 
     @Test
     void opensApisAsTheyComeAndClosesThemAsTheyGo() throws IOException {
-        HttpServers servers = new HttpServers(around.context(), around);
+        HttpServers servers = new HttpServers(around.context(), around, around.access());
         EchoApi one = new EchoApi(EchoApi.settings("/ip4/127.0.0.1/tcp/0"));
         servers.addApi(one);
         HttpListening listening = (HttpListening) services.get(0);
@@ -62,7 +62,7 @@ class HttpServersTest {
 
     @Test
     void changedSettingsCountForTheNextRequestAndOpenRequestsOutliveTheirListener() throws Exception {
-        HttpServers servers = new HttpServers(around.context(), around);
+        HttpServers servers = new HttpServers(around.context(), around, around.access());
         EchoApi api = new EchoApi(EchoApi.settings("/ip4/127.0.0.1/tcp/0"));
         servers.addApi(api);
         Multiaddr before = ((HttpListening) services.get(0)).addresses().get(0);
@@ -90,7 +90,7 @@ class HttpServersTest {
 
     @Test
     void theOldListenerStaysUntilTheNewOneCanBeOpened() throws Exception {
-        HttpServers servers = new HttpServers(around.context(), around);
+        HttpServers servers = new HttpServers(around.context(), around, around.access());
         EchoApi api = new EchoApi(EchoApi.settings("/ip4/127.0.0.1/tcp/0"));
         servers.addApi(api);
         Multiaddr old = around.listening("echo").addresses().get(0);
@@ -118,7 +118,7 @@ class HttpServersTest {
 
     @Test
     void anAddressGrowsFromIpv4ToBothWithoutALoss() throws Exception {
-        HttpServers servers = new HttpServers(around.context(), around);
+        HttpServers servers = new HttpServers(around.context(), around, around.access());
         EchoApi api = new EchoApi(EchoApi.settings("/ip4/0.0.0.0/tcp/0"));
         servers.addApi(api);
         String port = around.listening("echo").addresses().get(0).value("tcp").orElseThrow();

@@ -54,7 +54,7 @@ class SharedAddressTest {
     Path folder;
 
     private final Surroundings around = new Surroundings();
-    private final HttpServers servers = new HttpServers(around.context(), around);
+    private final HttpServers servers = new HttpServers(around.context(), around, around.access());
 
     @AfterEach
     void close() {

@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -57,6 +58,25 @@ final class Surroundings implements Executors {
                             new Class<?>[] {ServiceRegistration.class},
                             (registration, what, none) -> services.remove(service));
                 });
+    }
+
+    /** The access control of a peer whose folder has no files, and gets none while nobody registers an authenticator. */
+    PeerAccess access() {
+        return access(Path.of("target", "no-peer"));
+    }
+
+    PeerAccess access(Path folder) {
+        return new PeerAccess(this, new PeerFolder() {
+            @Override
+            public Path root() {
+                return folder;
+            }
+
+            @Override
+            public Path own() {
+                return folder.resolve("pinion");
+            }
+        });
     }
 
     /** What is published of an API. */

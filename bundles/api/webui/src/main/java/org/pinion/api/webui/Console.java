@@ -28,6 +28,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -96,9 +97,8 @@ public final class Console {
         settings = ConsoleSettings.of(SectionValues.of(section));
     }
 
-    private ConsoleSettings.Rules rules() {
-        HttpApi now = rest.now();
-        return settings.rules(now != null && !now.settings().credentials().isEmpty());
+    private ConsoleSettings.Rules rules(Caller caller) {
+        return settings.rules(caller);
     }
 
     private void follow() {

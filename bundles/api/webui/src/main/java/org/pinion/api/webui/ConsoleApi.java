@@ -14,6 +14,10 @@
 package org.pinion.api.webui;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Requirement;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -51,6 +55,20 @@ record ConsoleApi(HttpApi rest, List<Route> routes) implements HttpApi, BrowserA
                 own.cors(),
                 own.headers(),
                 own.requestLog());
+    }
+
+    @Override
+    public AccessSettings access() {
+        return rest.access();
+    }
+
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return switch (route == null ? "" : route.name()) {
+            case "Overview", "Members" -> Requirement.scoped(Permission.READ);
+            case "History", "Stuck" -> Requirement.unscoped(Permission.READ);
+            default -> HttpApi.super.requirement(route, request);
+        };
     }
 
     @Override

@@ -16,6 +16,8 @@ package org.pinion.api.webui;
 import java.util.Locale;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.SectionValues;
 
 /**
@@ -27,7 +29,7 @@ import org.pinion.spi.config.SectionValues;
 record ConsoleSettings(String gateway, Changes changes) {
     /** Who may change settings and swap components. */
     enum Changes {
-        /** The REST API's users; nobody while it has none. */
+        /** Authenticated administrators; nobody while the REST API requires no authentication. */
         USERS,
         /** Whoever may call the REST API. */
         ANYONE,
@@ -56,15 +58,18 @@ record ConsoleSettings(String gateway, Changes changes) {
                 Changes.valueOf(section.text("change_settings").toUpperCase(Locale.ROOT)));
     }
 
-    /** What counts while the REST API has users or has none. */
-    Rules rules(boolean hasUsers) {
+    /** The rules for a caller. */
+    Rules rules(Caller caller) {
+        if (!caller.meets(Requirement.ADMIN)) {
+            return new Rules(gateway, "Only administrators see and change settings.");
+        }
         return new Rules(
                 gateway,
                 switch (changes) {
                     case ANYONE -> "";
                     case NOBODY -> "Settings are read-only, because api.webui.change_settings is \"nobody\".";
                     case USERS ->
-                        hasUsers
+                        caller.isAuthenticated()
                                 ? ""
                                 : "Settings are read-only, because the REST API has no users. In service.json, set"
                                         + " api.restapi.basic_auth_credentials, or set api.webui.change_settings to \"anyone\".";

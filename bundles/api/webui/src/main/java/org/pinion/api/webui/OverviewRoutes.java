@@ -15,8 +15,9 @@ package org.pinion.api.webui;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpListening;
@@ -33,7 +34,7 @@ final class OverviewRoutes {
     private final Part<PinState> state;
     private final Part<PinTracker> tracker;
     private final Listeners listeners;
-    private final Supplier<ConsoleSettings.Rules> rules;
+    private final Function<Caller, ConsoleSettings.Rules> rules;
     private final History history;
 
     /** Where the peer's APIs listen. */
@@ -42,7 +43,7 @@ final class OverviewRoutes {
         List<HttpListening> all();
     }
 
-    OverviewRoutes(Parts parts, Listeners listeners, Supplier<ConsoleSettings.Rules> rules, History history) {
+    OverviewRoutes(Parts parts, Listeners listeners, Function<Caller, ConsoleSettings.Rules> rules, History history) {
         this.state = parts.of(PinState.class);
         this.tracker = parts.of(PinTracker.class);
         this.listeners = listeners;
@@ -57,9 +58,10 @@ final class OverviewRoutes {
     }
 
     private CompletionStage<Void> overview(Exchange exchange) {
-        PinState pins = state.now();
-        PinTracker tracking = tracker.now();
-        ConsoleSettings.Rules now = rules.get();
+        boolean seesAll = exchange.caller().seesAllPins();
+        PinState pins = seesAll ? state.now() : null;
+        PinTracker tracking = seesAll ? tracker.now() : null;
+        ConsoleSettings.Rules now = rules.apply(exchange.caller());
         return Json.answer(exchange, out -> {
             out.writeStringField("version", Versions.FULL);
             if (pins != null) {

@@ -18,7 +18,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.SettingDescription;
 import org.pinion.spi.config.SettingsCatalog;
@@ -31,9 +32,9 @@ import org.pinion.spi.part.Parts;
 final class SettingsRoutes {
     private final Part<LiveConfig> config;
     private final Part<SettingsCatalog> catalog;
-    private final Supplier<ConsoleSettings.Rules> rules;
+    private final Function<Caller, ConsoleSettings.Rules> rules;
 
-    SettingsRoutes(Parts parts, Supplier<ConsoleSettings.Rules> rules) {
+    SettingsRoutes(Parts parts, Function<Caller, ConsoleSettings.Rules> rules) {
         this.config = parts.of(LiveConfig.class);
         this.catalog = parts.of(SettingsCatalog.class);
         this.rules = rules;
@@ -52,7 +53,7 @@ final class SettingsRoutes {
         String text = live.show("");
         List<String> keys = live.keys();
         SettingsCatalog schema = catalog.get();
-        String obstacle = rules.get().obstacle();
+        String obstacle = rules.apply(exchange.caller()).obstacle();
         return Json.answer(exchange, out -> {
             out.writeStringField("obstacle", obstacle);
             out.writeFieldName("settings");
@@ -92,20 +93,23 @@ final class SettingsRoutes {
     }
 
     private CompletionStage<Void> change(Exchange exchange) throws IOException {
-        rules.get().requireChanges();
+        rules.apply(exchange.caller()).requireChanges();
         Map<String, String> wanted = Json.texts(exchange);
+        // The value may be a secret.
+        exchange.auditTarget(Json.text(wanted, "key"));
         return done(exchange, config.get().set(Json.text(wanted, "key"), Json.text(wanted, "value")));
     }
 
     private CompletionStage<Void> save(Exchange exchange) throws IOException {
-        rules.get().requireChanges();
+        rules.apply(exchange.caller()).requireChanges();
         Json.texts(exchange);
         return done(exchange, "Saved to " + config.get().save());
     }
 
     private CompletionStage<Void> swap(Exchange exchange) throws IOException {
-        rules.get().requireChanges();
+        rules.apply(exchange.caller()).requireChanges();
         Map<String, String> wanted = Json.texts(exchange);
+        exchange.auditTarget(Json.text(wanted, "type") + " " + Json.text(wanted, "implementation"));
         return done(exchange, config.get().swap(Json.text(wanted, "type"), Json.text(wanted, "implementation")));
     }
 

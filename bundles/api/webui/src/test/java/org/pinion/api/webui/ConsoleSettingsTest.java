@@ -19,9 +19,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
 import org.pinion.spi.config.SectionValues;
 
 class ConsoleSettingsTest {
+    private static final Caller ADMIN = Caller.user("ada", Role.ADMIN, "token root");
+    private static final Caller OPEN = Caller.operator("", "");
+
     private static ConsoleSettings settings(String changes, String gateway) {
         return ConsoleSettings.of(SectionValues.of(Map.of("change.settings", changes, "gateway.url", gateway)));
     }
@@ -29,15 +34,19 @@ class ConsoleSettingsTest {
     @Test
     void letsOnlyUsersChangeSettings() {
         ConsoleSettings settings = settings("users", "");
-        assertThat(settings.rules(true).obstacle()).isEmpty();
-        assertThat(settings.rules(false).obstacle()).contains("basic_auth_credentials");
-        assertThatThrownBy(settings.rules(false)::requireChanges).isInstanceOf(ClusterException.class);
+        assertThat(settings.rules(ADMIN).obstacle()).isEmpty();
+        assertThat(settings.rules(OPEN).obstacle()).contains("basic_auth_credentials");
+        assertThatThrownBy(settings.rules(OPEN)::requireChanges).isInstanceOf(ClusterException.class);
     }
 
     @Test
     void letsAnybodyOrNobodyChangeSettingsWhenTheSectionSaysSo() {
-        assertThat(settings("anyone", "").rules(false).obstacle()).isEmpty();
-        assertThat(settings("nobody", "").rules(true).obstacle()).contains("nobody");
+        assertThat(settings("anyone", "").rules(OPEN).obstacle()).isEmpty();
+        assertThat(settings("anyone", "")
+                        .rules(Caller.user("bo", Role.MANAGE, "token ops"))
+                        .obstacle())
+                .contains("administrators");
+        assertThat(settings("nobody", "").rules(ADMIN).obstacle()).contains("nobody");
     }
 
     @Test

@@ -18,6 +18,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Requirement;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -29,9 +33,11 @@ final class MetricsApi implements HttpApi {
             "404 page not found: /debug belongs to programs in Go; for this one use jcmd, or kill -QUIT for its threads\n";
 
     private final HttpSettings settings;
+    private final AccessSettings access;
     private final Exposition exposition;
 
-    MetricsApi(HttpSettings settings, Exposition exposition) {
+    MetricsApi(HttpSettings settings, AccessSettings access, Exposition exposition) {
+        this.access = access;
         this.settings = settings;
         this.exposition = exposition;
     }
@@ -44,6 +50,16 @@ final class MetricsApi implements HttpApi {
     @Override
     public HttpSettings settings() {
         return settings;
+    }
+
+    @Override
+    public AccessSettings access() {
+        return access;
+    }
+
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return Requirement.unscoped(Permission.READ);
     }
 
     @Override

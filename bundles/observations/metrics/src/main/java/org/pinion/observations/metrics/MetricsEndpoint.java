@@ -30,6 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
@@ -85,15 +86,16 @@ public final class MetricsEndpoint {
         parts = all;
         services.add(context.registerService(OperationListener.class, operations, null));
         lane = executors.lane("observations.metrics", 1);
-        lane.execute(() -> open(context, settings, exposition));
+        AccessSettings access = AccessSettings.of(section).publicByDefault();
+        lane.execute(() -> open(context, new MetricsApi(settings, access, exposition), exposition));
     }
 
     /** The first answers of a Java process take long: they are for nobody. */
-    private void open(BundleContext context, HttpSettings settings, Exposition exposition) {
+    private void open(BundleContext context, MetricsApi api, Exposition exposition) {
         for (int i = 0; i < UNHEARD; i++) {
             exposition.make(false);
         }
-        services.add(context.registerService(HttpApi.class, new MetricsApi(settings, exposition), null));
+        services.add(context.registerService(HttpApi.class, api, null));
     }
 
     @Deactivate

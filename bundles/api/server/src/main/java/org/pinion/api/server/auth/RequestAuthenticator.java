@@ -19,11 +19,8 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * Comparisons take constant time, also for unknown users. Immutable.
  */
 public final class RequestAuthenticator {
-    private static final String BASIC = "Basic ";
-    private static final String BEARER = "Bearer ";
-    private static final String REALM = "realm=\"Restricted IPFS Cluster API\"";
-
     private final Map<String, byte[]> digests = new LinkedHashMap<>();
     private final Map<String, byte[]> keys = new LinkedHashMap<>();
     private final byte[] unknownUserSecret = new byte[32];
@@ -63,45 +56,21 @@ public final class RequestAuthenticator {
      * The result of an authentication.
      *
      * @param user the authenticated user; null if the request is refused
-     * @param message the reason of a refusal, for the response body
-     * @param challenges the values of {@code WWW-Authenticate}
+     * @param reason why it is refused
      */
-    public record Outcome(@Nullable String user, String message, List<String> challenges) {
-        private static Outcome accepted(String user) {
-            return new Outcome(user, "", List.of());
-        }
-    }
+    record Outcome(@Nullable String user, String reason) {}
 
-    /** Authenticates the value of an {@code Authorization} header. */
-    public Outcome check(Optional<String> header) {
-        String text = header.orElse("");
-        if (text.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            String user = basic(text.substring(BASIC.length()).strip());
-            return user == null
-                    ? new Outcome(null, "unauthorized: wrong user or password", List.of(BASIC + REALM))
-                    : Outcome.accepted(user);
+    /** Checks a password, or a token that is sent as a bearer token or in place of the password. */
+    Outcome check(Credential credential) {
+        if (!credential.basic()) {
+            return bearer(credential.token());
         }
-        if (text.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            return bearer(text.substring(BEARER.length()).strip());
-        }
-        return new Outcome(null, "unauthorized: access denied", List.of(BEARER + REALM, BASIC + REALM));
-    }
-
-    private @Nullable String basic(String base64) {
-        String pair;
-        try {
-            pair = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException notBase64) {
-            return null;
-        }
-        int colon = pair.indexOf(':');
-        if (colon < 0) {
-            return null;
-        }
-        String user = pair.substring(0, colon);
-        byte[] given = sha256(pair.substring(colon + 1));
+        String user = credential.user();
         // also compares for unknown users, so that the timing does not reveal which users exist
-        return MessageDigest.isEqual(given, digests.getOrDefault(user, unknownUserSecret)) ? user : null;
+        if (MessageDigest.isEqual(sha256(credential.token()), digests.getOrDefault(user, unknownUserSecret))) {
+            return new Outcome(user, "");
+        }
+        return new Outcome(bearer(credential.token()).user(), "wrong user or password");
     }
 
     private Outcome bearer(String text) {
@@ -112,12 +81,9 @@ public final class RequestAuthenticator {
                 throw new IllegalArgumentException("its signature is not that of a known user");
             }
             token.checkTimes(clock.instant());
-            return Outcome.accepted(token.issuer());
+            return new Outcome(token.issuer(), "");
         } catch (IllegalArgumentException e) {
-            return new Outcome(
-                    null,
-                    "unauthorized: token is refused: " + e.getMessage(),
-                    List.of(BEARER + REALM + ", error=\"invalid_token\""));
+            return new Outcome(null, "token is refused: " + e.getMessage());
         }
     }
 
@@ -130,7 +96,7 @@ public final class RequestAuthenticator {
         return JsonWebToken.sign(user, lifetime == null ? null : clock.instant().plus(lifetime), key);
     }
 
-    private static byte[] sha256(String text) {
+    static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

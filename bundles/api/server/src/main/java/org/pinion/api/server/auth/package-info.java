@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Decides whether a request is allowed: basic authentication, bearer tokens and CORS. */
+/** Decides whether a request is allowed: passwords, tokens, roles, the limit of failed logins, and CORS. */
 @NullMarked
 package org.pinion.api.server.auth;
 

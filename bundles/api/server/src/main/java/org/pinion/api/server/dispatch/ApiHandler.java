@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,8 +35,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.auth.CorsPolicy;
-import org.pinion.api.server.auth.RequestAuthenticator;
 import org.pinion.api.server.exchange.JettyExchange;
 import org.pinion.api.server.exchange.TrailerSupport;
 import org.pinion.api.server.requestlog.RequestLogger;
@@ -50,7 +49,6 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.Route;
-import org.pinion.spi.http.Route.Access;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.observations.Span;
 
@@ -60,7 +58,7 @@ public final class ApiHandler {
     private static final String SERVER = "pinion/" + Versions.FULL;
 
     private final HttpApi api;
-    private final InstantSource clock;
+    private final RequestAdmission admission;
     private final StoppedApis stoppedApis;
     private final Supplier<List<OperationListener>> listeners;
     private final RequestLogger requestLog;
@@ -75,22 +73,20 @@ public final class ApiHandler {
     /**
      * Creates the handler of an API.
      *
-     * @param clock used for the expiry of tokens
      * @param listeners notified of every request
      * @throws IOException if the request log cannot be opened
      */
-    public ApiHandler(HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners)
+    public ApiHandler(HttpApi api, AccessControl access, Supplier<List<OperationListener>> listeners)
             throws IOException {
-        this(api, clock, listeners, new StoppedApis());
+        this(api, access, listeners, new StoppedApis());
     }
 
     /** Creates a handler that returns 503 for the routes of stopped APIs that shared its address. */
     public ApiHandler(
-            HttpApi api, InstantSource clock, Supplier<List<OperationListener>> listeners, StoppedApis stoppedApis)
+            HttpApi api, AccessControl access, Supplier<List<OperationListener>> listeners, StoppedApis stoppedApis)
             throws IOException {
         this.api = api;
         this.stoppedApis = stoppedApis;
-        this.clock = clock;
         this.listeners = listeners;
         this.requestLog = new RequestLogger(api.name(), api.settings().requestLog(), listeners);
         this.routes = Routes.of(api);
@@ -98,14 +94,14 @@ public final class ApiHandler {
                 .map(passing -> new Route("Otherwise", "*", "/", passing))
                 .orElse(null);
         this.runner = new RouteRunner(api, otherwise);
-        this.live = Live.of(api.settings(), clock);
+        this.admission = new RequestAdmission(api, access, runner, otherwise != null);
+        this.live = Live.of(api.settings());
     }
 
     /** The objects derived from an API's settings, rebuilt when the settings change. */
-    private record Live(HttpSettings settings, RequestAuthenticator credentials, CorsPolicy cors) {
-        static Live of(HttpSettings settings, InstantSource clock) {
-            return new Live(
-                    settings, new RequestAuthenticator(settings.credentials(), clock), new CorsPolicy(settings.cors()));
+    private record Live(HttpSettings settings, CorsPolicy cors) {
+        static Live of(HttpSettings settings) {
+            return new Live(settings, new CorsPolicy(settings.cors()));
         }
     }
 
@@ -113,7 +109,7 @@ public final class ApiHandler {
         Live last = live;
         HttpSettings now = api.settings();
         if (!last.settings.equals(now)) {
-            last = Live.of(now, clock);
+            last = Live.of(now);
             live = last;
         }
         return last;
@@ -149,9 +145,9 @@ public final class ApiHandler {
         return otherwise != null;
     }
 
-    /** Whether a route is served without checking credentials. */
-    boolean isOpen(Route route) {
-        return route.access() == Access.ANYONE || !live().credentials.isRequired();
+    /** Whether the check of a request's credential may block. */
+    boolean mayBlock(Request request, Route route) {
+        return admission.mayBlock(request, route);
     }
 
     /** The decoded path of a request and its match in this API's {@link #router}. */
@@ -196,20 +192,22 @@ public final class ApiHandler {
             Response.writeError(request, response, last, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431);
             return;
         }
-        Callback end = withDeadline(request, socket == null ? endPoint : socket, last);
+        Callback timed = withDeadline(request, socket == null ? endPoint : socket, last);
         if (target == null) {
             runner.refuse(
                     exchange,
                     400,
                     "path is not well encoded: " + request.getHttpURI().getPath(),
-                    end);
+                    timed);
             return;
         }
         RouteTable.Match match = target.match;
         if (match.route() != null) {
             request.setAttribute(RequestLogger.ROUTE, match.route().name());
         }
-        if (!authorize(match.route(), exchange, end)) {
+        String foreign = otherwise == null ? live().cors.crossSiteRefusal(info) : null;
+        Callback end = admission.admit(request, match, exchange, foreign, timed);
+        if (end == null) {
             return;
         }
         if (otherwise != null) {
@@ -287,34 +285,6 @@ public final class ApiHandler {
         }
         exchange.variables(match.variables());
         runner.run(route, exchange, end);
-    }
-
-    /**
-     * Returns whether the request is authorized, and sends the error response if not. Preflights carry no credentials.
-     */
-    private boolean authorize(@Nullable Route route, JettyExchange exchange, Callback end) {
-        Exchange.Request request = exchange.request();
-        Live current = live();
-        String foreign = otherwise == null ? current.cors.crossSiteRefusal(request) : null;
-        if (foreign != null) {
-            runner.refuse(exchange, 403, foreign, end);
-            return false;
-        }
-        RequestAuthenticator credentials = current.credentials;
-        boolean open = request.method().equals("OPTIONS") || (route != null && route.access() == Access.ANYONE);
-        if (open || !credentials.isRequired()) {
-            return true;
-        }
-        RequestAuthenticator.Outcome outcome = credentials.check(request.header("authorization"));
-        String user = outcome.user();
-        if (user != null) {
-            exchange.tokens(lifetime -> credentials.token(user, lifetime));
-            return true;
-        }
-        current.settings.headers().forEach((name, values) -> values.forEach(value -> exchange.baseHeader(name, value)));
-        outcome.challenges().forEach(challenge -> exchange.baseHeader("WWW-Authenticate", challenge));
-        runner.refuse(exchange, 401, outcome.message(), end);
-        return false;
     }
 
     private static void redirect(JettyExchange exchange, int status, String location, Callback end) {

@@ -102,7 +102,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
         }
         RouteTable.Match match = api == own ? ours : api.router().find(method, path);
         Route route = match.route();
-        if (route != null && route.handler() instanceof NonBlockingHandler handler && api.isOpen(route)) {
+        if (route != null && route.handler() instanceof NonBlockingHandler handler && !api.mayBlock(request, route)) {
             Route start = new Route(route.name(), route.method(), route.path(), route.access(), handler::start);
             ApiHandler.Target target =
                     new ApiHandler.Target(path, new RouteTable.Match(start, match.variables(), false));

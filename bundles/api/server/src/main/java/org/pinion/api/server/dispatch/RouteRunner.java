@@ -117,6 +117,7 @@ final class RouteRunner {
     private void failed(Route route, JettyExchange exchange, Throwable failure, Callback last) {
         ClusterException error = ClusterException.of(failure);
         int status = error.code().httpStatus();
+        exchange.failed(status, String.valueOf(error.getMessage()));
         if (error.getCause() instanceof EofException) {
             LOG.debug("api={} route={} client left: {}", api.name(), route.name(), error.getMessage());
             exchange.abort(last, failure);
@@ -145,6 +146,7 @@ final class RouteRunner {
 
     /** Sends an error response in the API's format. */
     void refuse(JettyExchange exchange, int status, String message, Callback end) {
+        exchange.failed(status, message);
         try {
             exchange.allowErrorResponse();
             api.fail(exchange, status, message);

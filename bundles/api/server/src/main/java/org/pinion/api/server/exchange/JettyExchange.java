@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 
-/** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop}. */
+/** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop} and {@link #revoke}. */
 public final class JettyExchange implements Exchange {
     /** How long a read waits for more of the request body. */
     private static final Duration BODY_IDLE = Duration.ofMinutes(5);
@@ -48,7 +51,12 @@ public final class JettyExchange implements Exchange {
     /** The chunk that {@link #read} returned last; the next read releases it. */
     private Content.@Nullable Chunk chunk;
 
-    private volatile @Nullable String stopped;
+    private volatile @Nullable ClusterException stopped;
+    private volatile Caller caller = Caller.ANONYMOUS;
+    private final RequestOutcome outcome = new RequestOutcome();
+    private boolean revoked;
+    private boolean finished;
+    private @Nullable Runnable onEventStream;
     private volatile @Nullable Runnable ending;
     private @Nullable Tokens tokens;
     private @Nullable DisconnectAwareEndPoint watched;
@@ -67,6 +75,16 @@ public final class JettyExchange implements Exchange {
     @Override
     public Request request() {
         return info;
+    }
+
+    @Override
+    public Caller caller() {
+        return caller;
+    }
+
+    @Override
+    public void auditTarget(String target) {
+        outcome.target(target);
     }
 
     @Override
@@ -165,12 +183,21 @@ public final class JettyExchange implements Exchange {
     public Exchange header(String name, String value) {
         refuseCommitted();
         writer.header(name, value);
+        if (onEventStream != null && value.startsWith("text/event-stream")) {
+            onEventStream.run();
+        }
         return this;
     }
 
     @Override
     public Optional<String> token(@Nullable Duration lifetime) {
         Tokens source = tokens;
+        if (source == null && caller.isAuthenticated()) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "forbidden: only users in basic_auth_credentials get a token here; keep using your credential, or"
+                            + " ask an administrator to run \"ipfs-cluster-ctl tokens create\"");
+        }
         return source == null ? Optional.empty() : Optional.of(source.token(lifetime));
     }
 
@@ -193,9 +220,27 @@ public final class JettyExchange implements Exchange {
         }
     }
 
-    /** Sets the token issuer of the authenticated user. */
-    public void tokens(Tokens source) {
+    /**
+     * Sets the caller.
+     *
+     * @param source null unless the caller may get tokens
+     */
+    public void caller(Caller identified, @Nullable Tokens source) {
+        caller = identified;
         tokens = source;
+    }
+
+    /** Hides the header {@code Authorization} from the handler. */
+    public void removeCredential() {
+        Map<String, List<String>> headers = new LinkedHashMap<>(info.headers());
+        headers.remove("authorization");
+        info = new Request(
+                info.method(), info.path(), info.variables(), info.query(), headers, info.rawTarget(), info.remote());
+    }
+
+    /** Sets what runs when the handler begins a stream of server-sent events. */
+    public void onEventStream(Runnable task) {
+        onEventStream = task;
     }
 
     /** Sets the path variables of the matched route. */
@@ -276,6 +321,9 @@ public final class JettyExchange implements Exchange {
 
     /** Releases the disconnect watch, the held response and the body timer when the request has ended. */
     public void ended() {
+        synchronized (this) {
+            finished = true;
+        }
         unwatch();
         writer.close();
         IdleTimeoutInputStream stream = body;
@@ -298,11 +346,40 @@ public final class JettyExchange implements Exchange {
      * read continues until the connection is closed.
      */
     public void stop(String reason) {
+        stop(new ClusterException(ErrorCode.UNAVAILABLE, reason));
+    }
+
+    private void stop(ClusterException reason) {
         stopped = reason;
         Runnable task = ending;
         if (task != null) {
             task.run();
         }
+    }
+
+    /** Stops the request because its credential has ended. The second call aborts a handler that has not reacted to the first. */
+    public synchronized void revoke(ErrorCode code, String reason) {
+        if (finished) {
+            return;
+        }
+        if (revoked) {
+            abortUpload(new TimeoutException(reason));
+        } else {
+            revoked = true;
+            failed(code.httpStatus(), reason);
+            stop(new ClusterException(code, reason));
+        }
+    }
+
+    /** Records the first reason why the request has failed. */
+    public void failed(int status, String message) {
+        outcome.failed(status, message);
+    }
+
+    /** What the audit log needs to know of the request, once it has ended. */
+    public RequestOutcome outcome() {
+        outcome.responded(writer.status(), writer.streamError());
+        return outcome;
     }
 
     /** Allows the server to write an error response after {@link #stop}. */
@@ -317,9 +394,9 @@ public final class JettyExchange implements Exchange {
     }
 
     private void refuseStopped() {
-        String reason = stopped;
+        ClusterException reason = stopped;
         if (reason != null) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, reason);
+            throw new ClusterException(reason.code(), String.valueOf(reason.getMessage()));
         }
     }
 }

@@ -82,6 +82,10 @@ public final class ResponseWriter implements AutoCloseable {
         status = value;
     }
 
+    int status() {
+        return status;
+    }
+
     void header(String name, String value) {
         headers.add(new Header(name, value));
     }

@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
@@ -31,13 +30,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestAuthenticatorTest {
     private static final Instant NOW = Instant.parse("2026-11-22T14:30:00Z");
-    private static final String BEARER_ONLY = "Bearer realm=\"Restricted IPFS Cluster API\", error=\"invalid_token\"";
 
     private final RequestAuthenticator credentials =
             new RequestAuthenticator(Map.of("me", "secret", "open", "", "", "x"), InstantSource.fixed(NOW));
 
     private RequestAuthenticator.Outcome bearer(String token) {
-        return credentials.check(Optional.of("Bearer " + token));
+        return credentials.check(Credential.of("Bearer " + token));
     }
 
     private static String part(String json) {
@@ -67,7 +65,7 @@ class RequestAuthenticatorTest {
                 .isEqualTo("eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJpc3MiOiJtZSJ9."
                         + "tY5UTzGBi-lx3tE-p_ZIBnGQOEy03LMR98dXC-k32Kk");
         assertThat(bearer(token).user()).isEqualTo("me");
-        assertThat(credentials.check(Optional.of("bEARER  " + token)).user()).isEqualTo("me");
+        assertThat(credentials.check(Credential.of("bEARER  " + token)).user()).isEqualTo("me");
     }
 
     @Test
@@ -82,7 +80,7 @@ class RequestAuthenticatorTest {
     void aTokenWithALifetimeEndsWithIt() {
         assertThat(bearer(credentials.token("me", Duration.ofSeconds(1))).user())
                 .isEqualTo("me");
-        assertThat(bearer(credentials.token("me", Duration.ZERO)).message()).contains("expired");
+        assertThat(bearer(credentials.token("me", Duration.ZERO)).reason()).contains("expired");
     }
 
     @ParameterizedTest
@@ -105,8 +103,7 @@ class RequestAuthenticatorTest {
     void refusesClaimsThatDoNotHold(String claims) {
         RequestAuthenticator.Outcome outcome = bearer(token(claims));
         assertThat(outcome.user()).isNull();
-        assertThat(outcome.message()).startsWith("unauthorized");
-        assertThat(outcome.challenges()).containsExactly(BEARER_ONLY);
+        assertThat(outcome.reason()).startsWith("token is refused");
     }
 
     @Test
@@ -146,17 +143,18 @@ class RequestAuthenticatorTest {
     void emptyUsersAndPasswordsNeverPass() {
         for (String pair : new String[] {"open:", ":x", ":", "me:", "me", "me:secret2", "nobody:secret"}) {
             String base64 = Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
-            assertThat(credentials.check(Optional.of("Basic " + base64)).user())
+            assertThat(credentials.check(Credential.of("Basic " + base64)).user())
                     .as(pair)
                     .isNull();
         }
     }
 
     @Test
-    void asksForBothKindsWhenNothingWasSent() {
-        assertThat(credentials.check(Optional.empty()).challenges())
-                .containsExactly(
-                        "Bearer realm=\"Restricted IPFS Cluster API\"", "Basic realm=\"Restricted IPFS Cluster API\"");
-        assertThat(credentials.check(Optional.of("Digest x")).user()).isNull();
+    void acceptsATokenInPlaceOfThePassword() {
+        byte[] pair = ("anybody:" + credentials.token("me", null)).getBytes(StandardCharsets.UTF_8);
+        assertThat(credentials
+                        .check(Credential.of("Basic " + Base64.getEncoder().encodeToString(pair)))
+                        .user())
+                .isEqualTo("me");
     }
 }

@@ -1,0 +1,139 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server;
+
+import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIPLE;
+import static org.osgi.service.component.annotations.ReferenceCardinality.OPTIONAL;
+import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
+import static org.osgi.service.component.annotations.ReferencePolicyOption.GREEDY;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.server.auth.AccessControl;
+import org.pinion.api.server.auth.UsedAuthenticators;
+import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.Authenticator;
+import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+
+/** Connects the {@link AccessControl} of all APIs to the peer's authenticators, audit log and folder. Thread-safe. */
+@Component(
+        name = "org.pinion.api.server.access",
+        service = {PeerAccess.class, ApiAuthentication.class, ProblemSource.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class PeerAccess implements ApiAuthentication, ProblemSource {
+    /** Covers the start of the peer and the replacement of a bundle. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final Map<ServiceReference<Authenticator>, Authenticator> authenticators = new HashMap<>();
+    private final Path file;
+    private final Lane writes;
+    private final AccessControl control;
+    private final LastingProblem missing;
+    private final LastingProblem unsaved;
+
+    @Reference(cardinality = OPTIONAL, policy = DYNAMIC, policyOption = GREEDY)
+    volatile @Nullable AuditLog audit;
+
+    /** Reads whether authentication has been in use. */
+    @Activate
+    public PeerAccess(@Reference Executors executors, @Reference PeerFolder folder) {
+        file = folder.own().resolve(UsedAuthenticators.FILE);
+        writes = executors.lane("api.server.access", 1);
+        control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, () -> audit);
+        missing = new LastingProblem("authenticator-missing", PATIENCE, executors);
+        unsaved = new LastingProblem("authentication-not-saved", Duration.ZERO, executors);
+    }
+
+    @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
+    synchronized void addAuthenticator(ServiceReference<Authenticator> reference, Authenticator authenticator) {
+        authenticators.put(reference, authenticator);
+        rank();
+    }
+
+    synchronized void removeAuthenticator(ServiceReference<Authenticator> reference) {
+        authenticators.remove(reference);
+        rank();
+    }
+
+    private void rank() {
+        control.authenticators(authenticators.entrySet().stream()
+                .sorted((one, other) -> other.getKey().compareTo(one.getKey()))
+                .map(Map.Entry::getValue)
+                .toList());
+    }
+
+    AccessControl control() {
+        return control;
+    }
+
+    @Override
+    public boolean isInUse() {
+        return control.isInUse();
+    }
+
+    @Override
+    public void refresh() {
+        control.refresh();
+    }
+
+    @Override
+    public String internalToken() {
+        return control.internalToken();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        if (!control.isInUse()) {
+            return List.of();
+        }
+        List<String> absent = control.missing();
+        String failure = control.retrySave();
+        List<Problem> problems = new ArrayList<>(missing.look(
+                absent.isEmpty()
+                        ? null
+                        : "the authenticator " + String.join(" and ", absent)
+                                + " is not running, so its tokens get 503;"
+                                + " start it or, if you have removed it on purpose, delete its line in " + file
+                                + " and restart the peer"));
+        problems.addAll(unsaved.look(
+                failure == null
+                        ? null
+                        : "after a restart the APIs could be open for a moment, because " + failure
+                                + "; make the file writable"));
+        return problems;
+    }
+
+    @Deactivate
+    void close() {
+        writes.close();
+    }
+}

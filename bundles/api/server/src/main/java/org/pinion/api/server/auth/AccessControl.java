@@ -1,0 +1,159 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server.auth;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.Authenticator;
+
+/** What all APIs of a peer share: the authenticators, the limit of failed logins and the audit log. Thread-safe. */
+public final class AccessControl implements ApiAuthentication {
+    private final InstantSource clock;
+    private final LoginRateLimiter logins;
+    private final UsedAuthenticators used;
+    private final Executor background;
+    private final Supplier<@Nullable AuditLog> audit;
+    private volatile List<Authenticator> authenticators = List.of();
+    private volatile @Nullable String internalToken;
+
+    /**
+     * Starts without authenticators.
+     *
+     * @param file where the {@link UsedAuthenticators} are kept; null for memory only
+     * @param background writes that file when a request finds a change
+     * @param audit supplies null while there is no audit log
+     */
+    public AccessControl(
+            InstantSource clock,
+            LongSupplier nanoTime,
+            @Nullable Path file,
+            Executor background,
+            Supplier<@Nullable AuditLog> audit) {
+        this.clock = clock;
+        this.logins = new LoginRateLimiter(nanoTime);
+        this.used = new UsedAuthenticators(file);
+        this.background = background;
+        this.audit = audit;
+    }
+
+    /** For a server outside a peer, which remembers nothing when it closes. The clock also times the rate limit. */
+    public static AccessControl inMemory(
+            InstantSource clock, List<Authenticator> authenticators, @Nullable AuditLog audit) {
+        AccessControl access = new AccessControl(
+                clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()), null, Runnable::run, () -> audit);
+        access.authenticators(authenticators);
+        return access;
+    }
+
+    /** Replaces the authenticators; they are asked in this order. */
+    public void authenticators(List<Authenticator> ranked) {
+        noticeUse();
+        authenticators = List.copyOf(ranked);
+        refresh();
+    }
+
+    List<Authenticator> authenticators() {
+        return authenticators;
+    }
+
+    @Override
+    public boolean isInUse() {
+        if (noticeUse()) {
+            saveLater();
+        }
+        return used.any();
+    }
+
+    @Override
+    public void refresh() {
+        noticeUse();
+        used.save();
+    }
+
+    private boolean noticeUse() {
+        boolean changed = false;
+        for (Authenticator authenticator : authenticators) {
+            if (authenticator.isInUse() && !used.names().contains(authenticator.name())) {
+                changed |= used.add(authenticator.name());
+            }
+        }
+        return changed;
+    }
+
+    private void saveLater() {
+        background.execute(used::save);
+    }
+
+    /** Why the use of authentication could not be stored, or null if it was. A failed write is tried again. */
+    public @Nullable String retrySave() {
+        String failure = used.saveFailure();
+        if (failure != null) {
+            saveLater();
+        }
+        return failure;
+    }
+
+    /** The names of the authenticators that have been in use and are not running. */
+    public List<String> missing() {
+        Set<String> names = new TreeSet<>(used.names());
+        authenticators.forEach(authenticator -> names.remove(authenticator.name()));
+        return List.copyOf(names);
+    }
+
+    @Override
+    public synchronized String internalToken() {
+        String token = internalToken;
+        if (token == null) {
+            byte[] random = new byte[32];
+            new SecureRandom().nextBytes(random);
+            token = HexFormat.of().formatHex(random);
+            internalToken = token;
+        }
+        return token;
+    }
+
+    boolean isInternalToken(String candidate) {
+        String token = internalToken;
+        return token != null
+                && MessageDigest.isEqual(
+                        candidate.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The audit log; null while there is none. */
+    public @Nullable AuditLog audit() {
+        return audit.get();
+    }
+
+    InstantSource clock() {
+        return clock;
+    }
+
+    LoginRateLimiter logins() {
+        return logins;
+    }
+}

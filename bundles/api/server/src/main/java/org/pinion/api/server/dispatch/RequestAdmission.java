@@ -1,0 +1,143 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server.dispatch;
+
+import java.util.List;
+import java.util.Map;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Components;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.pinion.api.server.auth.AccessControl;
+import org.pinion.api.server.auth.ApiGuard;
+import org.pinion.api.server.auth.Decision;
+import org.pinion.api.server.auth.Decision.Source;
+import org.pinion.api.server.exchange.JettyExchange;
+import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Requirement;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.http.AccessSettings;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.Route;
+
+/** Refuses a request of one API, or gives it its caller, and arranges its audit entry and the watch on its credential. Thread-safe. */
+final class RequestAdmission {
+    /** Any caller may learn that a path does not exist. */
+    private static final Requirement NO_ROUTE = Requirement.scoped(Permission.READ);
+
+    private final HttpApi api;
+    private final AccessControl access;
+    private final RouteRunner runner;
+    private final boolean hasFallback;
+    private final CredentialWatch watch = new CredentialWatch(this::guard);
+    private volatile @Nullable Current current;
+
+    private record Current(AccessSettings settings, Map<String, String> passwords, ApiGuard guard) {}
+
+    RequestAdmission(HttpApi api, AccessControl access, RouteRunner runner, boolean hasFallback) {
+        this.api = api;
+        this.access = access;
+        this.runner = runner;
+        this.hasFallback = hasFallback;
+    }
+
+    private ApiGuard guard() {
+        Current last = current;
+        AccessSettings settings = api.access();
+        Map<String, String> passwords = api.settings().credentials();
+        if (last == null || !last.settings.equals(settings) || !last.passwords.equals(passwords)) {
+            last = new Current(settings, passwords, new ApiGuard(access, settings, passwords));
+            current = last;
+        }
+        return last.guard;
+    }
+
+    /** Whether {@link #admit} may block. */
+    boolean mayBlock(Request request, Route route) {
+        return guard().mayBlock(
+                        request.getHeaders().get(HttpHeader.AUTHORIZATION), route.access() != Route.Access.ANYONE);
+    }
+
+    /**
+     * Admits a request, or sends its refusal.
+     *
+     * @param crossSite why the request is refused as one of a foreign web page; null if it is not
+     * @return the callback that ends the admitted request; null if it was refused
+     */
+    @Nullable
+    Callback admit(
+            Request request, RouteTable.Match match, JettyExchange exchange, @Nullable String crossSite, Callback end) {
+        Exchange.Request info = exchange.request();
+        ApiGuard guard = guard();
+        if (crossSite != null) {
+            runner.refuse(exchange, 403, crossSite, audited(guard, match, exchange, true, end));
+            return null;
+        }
+        Requirement requirement = requirement(match, info);
+        Decision decision = guard.decide(info, requirement);
+        Caller caller = decision.caller();
+        Source source = decision.source();
+        exchange.caller(caller, source == Source.PASSWORD ? lifetime -> guard.token(caller.user(), lifetime) : null);
+        Decision.Refusal refusal = decision.refusal();
+        if (refusal != null) {
+            addHeaders(api.settings().headers(), exchange);
+            addHeaders(refusal.headers(), exchange);
+            runner.refuse(exchange, refusal.status(), refusal.message(), audited(guard, match, exchange, true, end));
+            return null;
+        }
+        if (hasFallback && source != Source.OPEN_API) {
+            exchange.removeCredential();
+        }
+        if (source == Source.INTERNAL) {
+            // The API that sent the request audits and watches it, under the name of the real caller.
+            return end;
+        }
+        Callback last = audited(guard, match, exchange, AuditedRequest.changes(requirement, match.route()), end);
+        if (requirement.permission() == Permission.NONE) {
+            return last;
+        }
+        Components server = request.getComponents();
+        if (source == Source.REVOCABLE) {
+            watch.add(exchange, info, server);
+        } else {
+            exchange.onEventStream(() -> watch.add(exchange, info, server));
+        }
+        return Callback.from(() -> watch.remove(exchange), last);
+    }
+
+    private Requirement requirement(RouteTable.Match match, Exchange.Request request) {
+        if (!hasFallback && request.method().equals("OPTIONS")) {
+            return Requirement.NONE;
+        }
+        return match.route() == null && !hasFallback ? NO_ROUTE : api.requirement(match.route(), request);
+    }
+
+    private Callback audited(
+            ApiGuard guard, RouteTable.Match match, JettyExchange exchange, boolean always, Callback end) {
+        AuditLog log = access.audit();
+        if (log == null || !log.records(exchange.caller())) {
+            return end;
+        }
+        AuditedRequest.Subject subject =
+                new AuditedRequest.Subject(api.name(), guard.client(exchange.request()), match, always);
+        return new AuditedRequest(log, subject, exchange, end);
+    }
+
+    private static void addHeaders(Map<String, List<String>> headers, JettyExchange exchange) {
+        headers.forEach((name, values) -> values.forEach(value -> exchange.baseHeader(name, value)));
+    }
+}
