@@ -367,6 +367,7 @@
     <bundle start-level="80">mvn:org.pinion/org.pinion.lists/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-restapi" description="The cluster REST API" version="${project.version}">
+    <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-json</feature>
     <feature>pinion-events</feature>
@@ -374,6 +375,7 @@
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.restapi/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-pinsvcapi" description="The IPFS Pinning Service API" version="${project.version}">
+    <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.pinsvcapi/${project.version}</bundle>
   </feature>
@@ -381,10 +383,10 @@
     <feature>pinion-api-restapi</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.webui/${project.version}</bundle>
   </feature>
-  <feature name="pinion-api-common" description="The library that the gateway and the Kubo RPC API share" version="${project.version}">
+  <feature name="pinion-api-common" description="The library that the HTTP APIs share" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-jackson</feature>
-    <bundle start-level="82">mvn:org.pinion/org.pinion.api.common/${project.version}</bundle>
+    <bundle start-level="80">mvn:org.pinion/org.pinion.api.common/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-gateway" description="The IPFS HTTP gateway of the embedded node" version="${project.version}">
     <feature>pinion-api-common</feature>
@@ -403,6 +405,7 @@
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.kuborpc/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-ipfsproxy" description="The IPFS proxy, which turns pin requests to Kubo into cluster pins" version="${project.version}">
+    <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-jetty-client</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.ipfsproxy/${project.version}</bundle>

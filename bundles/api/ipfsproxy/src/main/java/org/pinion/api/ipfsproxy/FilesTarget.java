@@ -21,18 +21,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.client.ContentResponse;
+import org.pinion.api.common.pins.ClusterAddCommand;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 
 /**
  * The option {@code to-files} of {@code add}: what was added gets a name in the IPFS node's own files. Calls block.
  *
  * @param node the node
+ * @param client the request of the add
  * @param path where to; with a slash at the end it is a folder
  */
-record FilesTarget(Node node, String path) {
+record FilesTarget(Node node, Exchange client, String path) implements ClusterAddCommand.FilesFolder {
     /** The node may have to fetch the root of what other peers hold. */
     private static final long TIMEOUT_SECONDS = 120;
 
@@ -44,13 +47,13 @@ record FilesTarget(Node node, String path) {
         }
     }
 
-    /** Fails if there is no such folder, before anything is added. */
-    void check() {
+    @Override
+    public void check() {
         ask("files/stat", path.substring(0, path.lastIndexOf('/') + 1));
     }
 
-    /** Names what was added. */
-    void put(String name, Cid cid) {
+    @Override
+    public void put(String name, Cid cid) {
         String file = path.endsWith("/") ? path + name.substring(name.lastIndexOf('/') + 1) : path;
         ask("files/cp", "/ipfs/" + cid, file);
     }
@@ -62,7 +65,7 @@ record FilesTarget(Node node, String path) {
         }
         String what = "to-files: " + command + " " + String.join(" ", arguments) + ": ";
         try {
-            ContentResponse answer = node.request("POST", target.toString())
+            ContentResponse answer = node.authorize(node.request("POST", target.toString()), client)
                     .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .send();
             if (answer.getStatus() != 200) {

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.client.ContentResponse;
+import org.pinion.spi.http.Exchange;
 
 /**
  * How the IPFS node imports content unless it is told otherwise, its {@code Import} settings, as parameters of the
@@ -63,19 +64,19 @@ final class ImportSettings {
     private record Known(Instant since, Map<String, String> parameters) {}
 
     /** By the cluster's names; without those that are the defaults. */
-    Map<String, String> parameters() {
+    Map<String, String> parameters(Exchange client) {
         Known last = known;
         Instant now = clock.instant();
         if (last.since.isBefore(now.minus(TTL))) {
-            last = new Known(now, ask(last.parameters));
+            last = new Known(now, ask(client, last.parameters));
             known = last;
         }
         return last.parameters;
     }
 
-    private Map<String, String> ask(Map<String, String> before) {
+    private Map<String, String> ask(Exchange client, Map<String, String> before) {
         try {
-            ContentResponse answer = node.request("POST", "/api/v0/config?arg=Import")
+            ContentResponse answer = node.authorize(node.request("POST", "/api/v0/config?arg=Import"), client)
                     .timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .send();
             return answer.getStatus() == 200 ? read(answer.getContent()) : Map.of();

@@ -27,10 +27,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.common.pins.ClusterAddCommand;
+import org.pinion.api.common.pins.ClusterPinCommands;
+import org.pinion.api.common.pins.ClusterPinListing;
+import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -53,23 +59,22 @@ import org.pinion.spi.part.Parts;
 public final class IpfsProxy implements HttpApi {
     static final String PID = "org.pinion.api.ipfsproxy";
 
-    private static final String PREFIX = "/api/v0/";
-    /** Only these are commands; the IPFS node answers the others. */
-    private static final Set<String> METHODS = Set.of("POST", "GET", "PUT");
     /** They are for the next hop only. */
     private static final Set<String> REFUSED = Set.of("CONNECT", "TRACE");
 
-    private static final Set<String> READING = Set.of(PREFIX + "pin/ls", PREFIX + "repo/stat");
+    private static final Set<String> READING =
+            Set.of(ProxyCommand.PREFIX + "pin/ls", ProxyCommand.PREFIX + "repo/stat");
 
     private final HttpSettings settings;
+    private final AccessSettings access;
     private final Node node;
     private final NodeHeaders headers;
     private final NodeOriginPolicy origins;
     private final Parts parts;
-    private final PinCalls pins;
-    private final PinListing listing;
+    private final ClusterPinCommands pins;
+    private final ClusterPinListing listing;
     private final RepoCalls repo;
-    private final AddCall adding;
+    private final ClusterAddCommand adding;
     private final PutCalls putting;
 
     /** Checks the section; the IPFS node is not asked before the first request. */
@@ -82,14 +87,20 @@ public final class IpfsProxy implements HttpApi {
             @Reference Executors executors) {
         ProxySettings own = ProxySettings.of(section);
         this.settings = reader.read(PID, ProxySettings.listeners(section));
-        this.node = new Node(own.node(), System.getenv());
+        this.access = AccessSettings.of(section);
+        this.parts = new Parts(context);
+        this.node = new Node(own.node(), System.getenv(), new NodeCredentials(context, parts, own.node())::header);
         this.headers = new NodeHeaders(node, own, executors.clock());
         this.origins = new NodeOriginPolicy(node);
-        this.parts = new Parts(context);
-        this.pins = new PinCalls(parts);
-        this.listing = new PinListing(parts);
+        this.pins = new ClusterPinCommands(parts);
+        this.listing = new ClusterPinListing(parts);
         this.repo = new RepoCalls(secrets.peerId(), parts);
-        this.adding = new AddCall(parts, node, executors.clock());
+        ImportSettings imports = new ImportSettings(node, executors.clock());
+        this.adding = new ClusterAddCommand(
+                parts,
+                executors.clock(),
+                imports::parameters,
+                (exchange, path) -> new FilesTarget(node, exchange, path));
         this.putting = new PutCalls(parts, node);
     }
 
@@ -116,6 +127,16 @@ public final class IpfsProxy implements HttpApi {
         return List.of();
     }
 
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        return ProxyCommand.requirement(request);
+    }
+
+    @Override
+    public AccessSettings access() {
+        return access;
+    }
+
     /** As in Kubo: clients put long lists of CIDs into it. */
     @Override
     public int maxRequestLineBytes() {
@@ -138,7 +159,7 @@ public final class IpfsProxy implements HttpApi {
         if (status == ErrorCode.UNAVAILABLE.httpStatus()) {
             exchange.header("Retry-After", "1");
         }
-        Replies.error(exchange, status, message);
+        KuboReplies.error(exchange, status, message);
     }
 
     private CompletionStage<Void> handle(Exchange exchange) {
@@ -147,23 +168,21 @@ public final class IpfsProxy implements HttpApi {
             exchange.header("Content-Type", "application/json")
                     .header("Allow", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS")
                     .header("Connection", "close");
-            return Replies.error(
+            return KuboReplies.error(
                     exchange, 405, request.method() + " " + request.rawTarget() + " is not passed on to the IPFS node");
         }
         if (request.rawTarget().startsWith("//")) {
             exchange.status(301).header("Location", request.rawTarget().replaceFirst("^/+", "/"));
             return CompletableFuture.completedFuture(null);
         }
-        Command command = METHODS.contains(request.method()) && request.path().startsWith(PREFIX)
-                ? command(exchange, request.path().substring(PREFIX.length()))
-                : null;
+        Command command = command(exchange);
         if (command == null) {
             return pass(exchange);
         }
         Optional<String> refusal = isPlainRead(request) ? Optional.empty() : origins.refusal(request);
         if (refusal.isPresent()) {
             exchange.header("Content-Type", "application/json");
-            return Replies.error(exchange, ErrorCode.FORBIDDEN.httpStatus(), refusal.get());
+            return KuboReplies.error(exchange, ErrorCode.FORBIDDEN.httpStatus(), refusal.get());
         }
         return answer(exchange, command);
     }
@@ -173,41 +192,21 @@ public final class IpfsProxy implements HttpApi {
         return request.header("origin").isEmpty() && READING.contains(request.path());
     }
 
-    /** The cluster's command of that name; null = it is the IPFS node's. */
-    private @Nullable Command command(Exchange exchange, String name) {
-        return switch (name) {
-            case "pin/add" -> () -> pins.add(exchange, null);
-            case "pin/rm" -> () -> pins.remove(exchange, null);
-            case "pin/ls" -> () -> listing.list(exchange, null);
-            case "pin/update" -> () -> pins.update(exchange);
-            case "add" -> AddOptions.isNodes(exchange.request()) ? null : () -> adding.add(exchange);
-            case "repo/stat" -> () -> repo.stat(exchange);
-            case "repo/gc" -> () -> repo.collect(exchange);
-            case "block/put" -> PutCalls.isPinned(exchange) ? () -> putting.block(exchange) : null;
-            case "dag/put" -> PutCalls.isPinned(exchange) ? () -> putting.dag(exchange) : null;
-            default -> withSegment(exchange, name);
+    /** The cluster's command for a request; null if the request is for the IPFS node. */
+    private @Nullable Command command(Exchange exchange) {
+        ProxyCommand command = ProxyCommand.of(exchange.request());
+        return switch (command.kind()) {
+            case PIN_ADD -> () -> pins.add(exchange, command.segment());
+            case PIN_RM -> () -> pins.remove(exchange, command.segment());
+            case PIN_LS -> () -> listing.list(exchange, command.segment());
+            case PIN_UPDATE -> () -> pins.update(exchange);
+            case ADD -> () -> adding.add(exchange);
+            case REPO_STAT -> () -> repo.stat(exchange);
+            case REPO_GC -> () -> repo.collect(exchange);
+            case BLOCK_PUT -> () -> putting.block(exchange);
+            case DAG_PUT -> () -> putting.dag(exchange);
+            case FORWARD -> null;
         };
-    }
-
-    /** An undocumented form that is in use: the argument as last segment of the path. */
-    private @Nullable Command withSegment(Exchange exchange, String name) {
-        int slash = name.lastIndexOf('/');
-        String argument = name.substring(slash + 1);
-        if (slash < 0 || argument.isEmpty()) {
-            return null;
-        }
-        Command command = switch (name.substring(0, slash)) {
-            case "pin/add" -> () -> pins.add(exchange, argument);
-            case "pin/rm" -> () -> pins.remove(exchange, argument);
-            case "pin/ls" -> () -> listing.list(exchange, argument);
-            default -> null;
-        };
-        if (command != null) {
-            Replies.LOG.debug(
-                    "path={}: an undocumented form; pass arguments as ?arg=",
-                    exchange.request().path());
-        }
-        return command;
     }
 
     private CompletionStage<Void> pass(Exchange exchange) {
@@ -219,7 +218,7 @@ public final class IpfsProxy implements HttpApi {
 
     private CompletionStage<Void> gatewayError(Exchange exchange, Throwable failure) {
         exchange.header("Content-Type", "application/json");
-        return Replies.error(exchange, 502, Replies.unreachable(node.address(), failure));
+        return KuboReplies.error(exchange, 502, Replies.unreachable(node.address(), failure));
     }
 
     private CompletionStage<Void> answer(Exchange exchange, Command command) {
@@ -237,7 +236,7 @@ public final class IpfsProxy implements HttpApi {
     }
 
     private static CompletionStage<Void> commandError(Exchange exchange, ClusterException failure) {
-        return Replies.error(exchange, Replies.status(failure), failure.getMessage());
+        return KuboReplies.error(exchange, KuboReplies.status(exchange.caller(), failure), failure.getMessage());
     }
 
     private static CompletionStage<Void> ended(@Nullable Throwable failure) {

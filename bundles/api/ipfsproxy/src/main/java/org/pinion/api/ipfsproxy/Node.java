@@ -17,8 +17,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.RedirectProtocolHandler;
@@ -36,6 +38,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.http.Exchange;
 import org.pinion.spi.tls.SystemTrust;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +72,7 @@ final class Node implements AutoCloseable {
 
     private final NodeAddress address;
     private final Map<String, String> environment;
+    private final Function<Exchange, Optional<String>> credentials;
     private final Semaphore large = new Semaphore(MAX_LARGE);
     private @Nullable HttpClient client;
     private @Nullable HttpClient largeClient;
@@ -78,8 +82,10 @@ final class Node implements AutoCloseable {
      * Connects with the first request.
      *
      * @param environment says which authorities other programs on this machine trust
+     * @param credentials the {@code Authorization} header for requests on behalf of a client
      */
-    Node(NodeAddress address, Map<String, String> environment) {
+    Node(NodeAddress address, Map<String, String> environment, Function<Exchange, Optional<String>> credentials) {
+        this.credentials = credentials;
         this.address = address;
         this.environment = Map.copyOf(environment);
     }
@@ -95,6 +101,12 @@ final class Node implements AutoCloseable {
      */
     Request request(String method, String target) {
         return request(client(false), method, target);
+    }
+
+    /** Gives a request the credentials with which it acts for a client, in the place of any that it has. */
+    Request authorize(Request request, Exchange client) {
+        return request.headers(
+                fields -> credentials.apply(client).ifPresent(value -> fields.put("Authorization", value)));
     }
 
     /** As {@link #request}, for an answer of any length; to be ended. */

@@ -64,7 +64,7 @@ final class NodeHeaders {
                 && (settings.headersTtl().isZero()
                         || known.since().plus(settings.headersTtl()).isAfter(clock.instant()));
         if (!fresh && rules.isPresent()) {
-            Optional<HttpFields> fields = ask("POST", settings.headersPath(), null);
+            Optional<HttpFields> fields = ask("POST", settings.headersPath(), exchange);
             if (fields.isPresent()) {
                 known = new Remembered(clock.instant(), values(fields.get(), names));
                 remembered = known;
@@ -76,13 +76,15 @@ final class NodeHeaders {
         exchange.header("Content-Type", "application/json").header("Server", SERVER);
     }
 
-    private Optional<HttpFields> ask(String method, String path, @Nullable Exchange asking) {
+    private Optional<HttpFields> ask(String method, String path, Exchange asking) {
         Request request = node.request(method, path).timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        if (asking != null) {
+        if (method.equals("OPTIONS")) {
             request.headers(fields -> {
                 asking.request().header("origin").ifPresent(origin -> fields.put("Origin", origin));
                 fields.put("Access-Control-Request-Method", asking.request().method());
             });
+        } else {
+            node.authorize(request, asking);
         }
         try {
             return Optional.of(request.send().getHeaders());

@@ -80,7 +80,7 @@ final class Passing implements Response.Listener {
         Passing passing = new Passing(exchange, transfer, body);
         passing.done.whenComplete((nothing, failure) -> transfer.end());
         try {
-            passing.start(from);
+            passing.start(node);
         } catch (RuntimeException stopped) {
             passing.fail(stopped); // its room goes to the next one, whatever went wrong
             throw stopped;
@@ -88,8 +88,9 @@ final class Passing implements Response.Listener {
         return passing.done;
     }
 
-    private void start(Exchange.Request from) {
-        Headers.copy(from, request, true);
+    private void start(Node node) {
+        Headers.copy(exchange.request(), request, true);
+        node.authorize(request, exchange);
         body.ifPresent(request::body);
         exchange.onStop(() -> fail(left));
         request.send(this);

@@ -33,6 +33,8 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.http.HttpFields;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
+import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -40,7 +42,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /** {@code block/put} and {@code dag/put} with {@code pin=true}: the node stores, the cluster pins what it names. */
@@ -60,16 +61,16 @@ final class PutCalls {
                     .build())
             .build();
 
-    private final Part<Pinset> pinset;
+    private final CallerPart<Pinset> pinset;
     private final Node node;
 
     PutCalls(Parts parts, Node node) {
-        pinset = parts.of(Pinset.class);
+        pinset = new CallerPart<>(parts, Pinset.class);
         this.node = node;
     }
 
-    static boolean isPinned(Exchange exchange) {
-        return exchange.request().parameter("pin").equals("true");
+    static boolean isPinned(Exchange.Request request) {
+        return request.parameter("pin").equals("true");
     }
 
     CompletionStage<Void> block(Exchange exchange) throws IOException {
@@ -96,6 +97,7 @@ final class PutCalls {
     private CompletionStage<Void> put(Exchange exchange, String target, String key) throws IOException {
         Request request = node.request(exchange.request().method(), target);
         Headers.copy(exchange.request(), request, false);
+        node.authorize(request, exchange);
         Optional<RequestBody> body = RequestBody.of(exchange);
         body.ifPresent(request::body);
         exchange.onStop(() -> request.abort(new IOException("the client has gone")));
@@ -131,23 +133,25 @@ final class PutCalls {
     private static void copy(InputStream from, Exchange to) throws IOException {
         byte[] buffer = new byte[COPY_BYTES];
         for (int size = from.read(buffer); size >= 0; size = from.read(buffer)) {
-            Replies.await(to.write(ByteBuffer.wrap(buffer, 0, size)));
+            KuboReplies.await(to.write(ByteBuffer.wrap(buffer, 0, size)));
         }
     }
 
     /** Pins each object that the node names and tells it to the client; what fails is told at the end. */
     private void pinned(Exchange exchange, InputStream answer, String key, List<String> failures) {
-        exchange.announceTrailer(Replies.STREAM_ERROR);
-        Replies.await(exchange.write(ByteBuffer.allocate(0)));
+        exchange.announceTrailer(KuboReplies.STREAM_ERROR);
+        KuboReplies.await(exchange.write(ByteBuffer.allocate(0)));
         try (JsonParser parser = JSON.createParser(answer)) {
             while (parser.nextToken() != null) {
                 Stored stored = Stored.read(parser, key);
+                exchange.auditTarget(stored.cid().toString());
                 try {
-                    Replies.await(pinset.call(pins -> pins.pin(Pin.of(stored.cid(), PinOptions.NONE))));
+                    KuboReplies.await(
+                            pinset.call(exchange.caller(), pins -> pins.pin(Pin.of(stored.cid(), PinOptions.NONE))));
                 } catch (ClusterException e) {
                     failures.add(e.getMessage());
                 }
-                Replies.line(exchange, out -> {
+                KuboReplies.line(exchange, out -> {
                     out.writeStartObject();
                     out.writeFieldName(key);
                     if (stored.size() == null) {
@@ -170,7 +174,7 @@ final class PutCalls {
         HttpFields trailers =
                 answer.await(END_SECONDS, TimeUnit.SECONDS).getResponse().getTrailers();
         return Optional.ofNullable(trailers)
-                .map(fields -> fields.get(Replies.STREAM_ERROR))
+                .map(fields -> fields.get(KuboReplies.STREAM_ERROR))
                 .filter(text -> !text.isEmpty())
                 .map(Headers::text);
     }
@@ -178,7 +182,7 @@ final class PutCalls {
     private static void tell(Exchange exchange, List<String> failures) {
         if (!failures.isEmpty()) {
             exchange.trailer(
-                    Replies.STREAM_ERROR,
+                    KuboReplies.STREAM_ERROR,
                     failures.get(0) + (failures.size() == 1 ? "" : " (and " + (failures.size() - 1) + " more)"));
         }
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.RepoGc;
@@ -90,7 +91,7 @@ final class RepoCalls {
     }
 
     private static CompletionStage<Void> sums(Exchange exchange, RepoStat sums) {
-        return Replies.document(exchange, 200, out -> {
+        return KuboReplies.document(exchange, 200, out -> {
             out.writeStartObject();
             out.writeNumberField("RepoSize", sums.repoBytes());
             out.writeFieldName("StorageMax");
@@ -103,8 +104,8 @@ final class RepoCalls {
 
     CompletionStage<Void> collect(Exchange exchange) {
         boolean stream = exchange.request().parameter("stream-errors").equals("true");
-        exchange.announceTrailer(Replies.STREAM_ERROR);
-        List<RepoGc> results = Replies.await(health.call(Health::collectGarbage));
+        exchange.announceTrailer(KuboReplies.STREAM_ERROR);
+        List<RepoGc> results = KuboReplies.await(health.call(Health::collectGarbage));
         List<String> errors = new ArrayList<>();
         for (RepoGc peer : results) {
             for (RepoGc.Removed key : peer.keys()) {
@@ -124,7 +125,7 @@ final class RepoCalls {
                 .map(error -> error + ";")
                 .collect(Collectors.joining(" "));
         if (!stream && !all.isEmpty()) {
-            exchange.trailer(Replies.STREAM_ERROR, all);
+            exchange.trailer(KuboReplies.STREAM_ERROR, all);
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -134,7 +135,7 @@ final class RepoCalls {
         if (key.cid() == null && !withError) {
             return;
         }
-        Replies.line(exchange, out -> {
+        KuboReplies.line(exchange, out -> {
             out.writeStartObject();
             out.writeFieldName("Key");
             cid(out, key.cid());

@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,12 +44,15 @@ class TrustTest {
             thread.setDaemon(true);
             thread.start();
             NodeAddress address = NodeAddress.of("/ip4/127.0.0.1/tcp/" + server.getLocalPort() + "/https", false);
-            try (Node stranger = new Node(address, Map.of("SSL_CERT_FILE", "/dev/null", "SSL_CERT_DIR", "/dev/null"))) {
+            try (Node stranger = new Node(
+                    address,
+                    Map.of("SSL_CERT_FILE", "/dev/null", "SSL_CERT_DIR", "/dev/null"),
+                    client -> Optional.empty())) {
                 assertThatThrownBy(() -> stranger.request("POST", "/api/v0/id").send())
                         .hasCauseInstanceOf(SSLException.class);
             }
-            try (Node known =
-                    new Node(address, Map.of("SSL_CERT_FILE", authority.file().toString()))) {
+            try (Node known = new Node(
+                    address, Map.of("SSL_CERT_FILE", authority.file().toString()), client -> Optional.empty())) {
                 assertThat(known.request("POST", "/api/v0/id").send().getContentAsString())
                         .isEqualTo("{}");
             }

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.GlobalPinInfo;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.Exchange;
 
 /**
@@ -105,6 +106,12 @@ record ListQuery(
                 && created < before
                 && created > after
                 && pin.metadata().entrySet().containsAll(meta.entrySet());
+    }
+
+    /** Whether a request has the wanted name and metadata. */
+    boolean matches(PinOptions options) {
+        return (name == null || match.test(name, options.name()))
+                && options.metadata().entrySet().containsAll(meta.entrySet());
     }
 
     /** Whether the other one wants the same pins, but for where its page begins and ends. */

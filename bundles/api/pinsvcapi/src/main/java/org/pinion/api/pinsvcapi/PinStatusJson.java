@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,24 @@ final class PinStatusJson {
 
     private PinStatusJson() {}
 
-    /** One pin with its state; {@code created} as {@link Moments} count. */
-    record Status(PinObject pin, PinState state, long created, Collection<Multiaddr> delegates) {
+    /**
+     * One pin with its state.
+     *
+     * @param created as {@link Moments} count
+     * @param info entries of the specification's {@code info}, besides the source
+     */
+    record Status(
+            String requestId,
+            PinObject pin,
+            PinState state,
+            long created,
+            Collection<Multiaddr> delegates,
+            Map<String, String> info) {
+        /** A pin of the pin set, whose request ID is its CID. */
+        Status(PinObject pin, PinState state, long created, Collection<Multiaddr> delegates) {
+            this(pin.cid().toString(), pin, state, created, delegates, Map.of());
+        }
+
         /** From the status of all peers. */
         static Status of(GlobalPinInfo info, PinState state, long created) {
             Set<Multiaddr> delegates = new LinkedHashSet<>();
@@ -104,7 +121,7 @@ final class PinStatusJson {
 
     private static void write(JsonGenerator out, Status status) throws IOException {
         out.writeStartObject();
-        out.writeStringField("requestid", status.pin().cid().toString());
+        out.writeStringField("requestid", status.requestId());
         out.writeStringField("status", status.state().text());
         out.writeStringField("created", Moments.text(status.created()));
         out.writeFieldName("pin");
@@ -116,6 +133,9 @@ final class PinStatusJson {
         out.writeEndArray();
         out.writeObjectFieldStart("info");
         out.writeStringField("source", "IPFS cluster API");
+        for (Map.Entry<String, String> entry : status.info().entrySet()) {
+            out.writeStringField(entry.getKey(), entry.getValue());
+        }
         out.writeEndObject();
         out.writeEndObject();
     }

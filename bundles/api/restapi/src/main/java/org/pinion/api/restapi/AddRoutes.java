@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -46,7 +47,6 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.http.PinParameters;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /** Adding content. The answer is written while the body is still read. */
@@ -92,14 +92,14 @@ final class AddRoutes {
             ApiSchema.arrayOf(ApiSchema.BINARY)
                     .describedAs("One part for each file, directory or link; its filename is its path"));
 
-    private final Part<Adder> adder;
-    private final Part<MergingAdder> mergingAdder;
+    private final CallerPart<Adder> adder;
+    private final CallerPart<MergingAdder> mergingAdder;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_ADDS);
 
     AddRoutes(Parts parts, Executors executors) {
-        adder = parts.of(Adder.class);
-        mergingAdder = parts.of(MergingAdder.class);
+        adder = new CallerPart<>(parts, Adder.class);
+        mergingAdder = new CallerPart<>(parts, MergingAdder.class);
         this.executors = executors;
     }
 
@@ -107,6 +107,7 @@ final class AddRoutes {
         return List.of(Endpoint.post("Add", "/add", "Adds and pins files, directories or a CAR file")
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
+                .callerScoped()
                 .parameters(IMPORT_OPTIONS)
                 .parameters(CommonParameters.PIN_OPTIONS)
                 .parameters(MergeParameters.ALL)
@@ -159,8 +160,10 @@ final class AddRoutes {
         }
 
         void run(AddSource source, AddOutput output) throws IOException {
-            Adder chosen = merge == null ? adder.get() : mergingAdder.get().merging(merge, this::found);
-            chosen.add(source, params, output);
+            Adder chosen = merge == null
+                    ? adder.get(exchange.caller())
+                    : mergingAdder.get(exchange.caller()).merging(merge, this::found);
+            exchange.auditTarget(chosen.add(source, params, output).toString());
         }
 
         private void found(Cid root) {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.lists.ListItem;
@@ -26,6 +27,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
@@ -37,7 +39,8 @@ import org.pinion.spi.part.Part;
 /** Makes the change that one entry of a list asks for, with the parameters of one request. May block on the datastore. */
 final class BulkChanges {
     /** The services that a request uses. */
-    record Services(Part<Pinset> pinset, Part<PinMerger> merger, Part<IpfsSwarm> swarm, InstantSource clock) {}
+    record Services(
+            CallerPart<Pinset> pinset, CallerPart<PinMerger> merger, Part<IpfsSwarm> swarm, InstantSource clock) {}
 
     /** What an entry does to the pin set. */
     enum Change {
@@ -55,6 +58,7 @@ final class BulkChanges {
     record Outcome(Pin pin, @Nullable Change change) {}
 
     private final Services services;
+    private final Caller caller;
     private final boolean pinning;
     private final boolean dryRun;
     private final boolean reportsChanges;
@@ -63,7 +67,13 @@ final class BulkChanges {
     private final boolean mergesOthers;
     private final PinOptions defaults;
 
-    BulkChanges(Services services, Exchange.Request request, boolean pinning) {
+    BulkChanges(Services services, Exchange exchange, boolean pinning) {
+        Exchange.Request request = exchange.request();
+        caller = exchange.caller();
+        if (!CallerPart.isOperator(caller)) {
+            // One response with status 503, instead of a wait and a failure for each item.
+            services.pinset.get(caller);
+        }
         this.services = services;
         this.pinning = pinning;
         dryRun = PinParameters.bool(request, "dry-run", false);
@@ -72,6 +82,10 @@ final class BulkChanges {
         mergesPinJson = PinParameters.bool(request, "merge", false);
         mergesOthers = PinParameters.bool(request, "merge", true);
         defaults = pinning ? PinParameters.options(request, services.clock.instant()) : PinOptions.NONE;
+    }
+
+    boolean isDryRun() {
+        return dryRun;
     }
 
     /** The CID at the end of a path. */
@@ -89,11 +103,11 @@ final class BulkChanges {
     private CompletionStage<Outcome> unpin(Cid cid) {
         if (!dryRun) {
             return services.pinset
-                    .call(pins -> pins.unpin(cid))
+                    .call(caller, pins -> pins.unpin(cid))
                     .thenApply(pin -> new Outcome(pin, reportsChanges ? Change.REMOVED : null));
         }
         Pin stored = services.pinset
-                .get()
+                .get(caller)
                 .get(cid)
                 .orElseThrow(() -> new ClusterException(ErrorCode.NOT_FOUND, "pin is not part of the pinset"));
         return CompletableFuture.completedFuture(new Outcome(stored, Change.REMOVED));
@@ -103,16 +117,16 @@ final class BulkChanges {
         Pin given = Pin.of(cid, entry.withDefaults(defaults));
         boolean merges = entry.isPinJson() ? mergesPinJson : mergesOthers;
         if (!merges && !reportsChanges) {
-            return services.pinset.call(pins -> pins.pin(given)).thenApply(pin -> new Outcome(pin, null));
+            return services.pinset.call(caller, pins -> pins.pin(given)).thenApply(pin -> new Outcome(pin, null));
         }
         Pin stored = services.pinset
-                .get()
+                .get(caller)
                 .get(cid)
                 .filter(pin -> !pin.isExpired(services.clock.instant()))
                 .orElse(null);
         Change change = stored == null ? Change.ADDED : Change.CHANGED;
         if (!merges) {
-            return (dryRun ? preview(given) : services.pinset.call(pins -> pins.pin(given)))
+            return (dryRun ? preview(given) : services.pinset.call(caller, pins -> pins.pin(given)))
                     .thenApply(pin -> new Outcome(pin, change));
         }
         // A recursive pin already covers what a direct one asks for.
@@ -125,12 +139,12 @@ final class BulkChanges {
         return dryRun
                 ? preview(merged).thenApply(pin -> new Outcome(pin, change))
                 : services.merger
-                        .call(pins -> pins.merge(given, merge))
+                        .call(caller, pins -> pins.merge(given, merge))
                         .thenApply(result -> new Outcome(result.pin(), change));
     }
 
     /** Allocating blocks checks the options and finds peers as a pin does, but writes nothing. */
     private CompletionStage<Pin> preview(Pin pin) {
-        return services.pinset.call(pins -> pins.allocateBlocks(pin)).thenApply(peers -> pin);
+        return services.pinset.call(caller, pins -> pins.allocateBlocks(pin)).thenApply(peers -> pin);
     }
 }

@@ -36,6 +36,7 @@ final class BulkResponse {
     private final boolean hasSummary;
     private final boolean isQuiet;
     private final Map<BulkChanges.Change, Long> changes = new EnumMap<>(BulkChanges.Change.class);
+    private long succeeded;
     private long skipped;
     private long failed;
     private long progressNanos;
@@ -53,6 +54,7 @@ final class BulkResponse {
     }
 
     void succeeded(long line, BulkChanges.Outcome outcome) {
+        succeeded++;
         BulkChanges.Change change = outcome.change();
         if (change != null) {
             changes.merge(change, 1L, Long::sum);
@@ -83,6 +85,11 @@ final class BulkResponse {
                 begin(line, cid).raw(",\"error\":"), failure.code().httpStatus(), String.valueOf(failure.getMessage()));
         end();
         reportProgress();
+    }
+
+    /** The size of the request so far, for the audit log. */
+    String counts() {
+        return (succeeded + skipped + failed) + " items, " + failed + " failed";
     }
 
     /** Sends the results so far. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.lists.PinCsv;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
@@ -53,7 +54,10 @@ final class BulkRoutes {
 
     BulkRoutes(Parts parts, PinRoutes pins, Executors executors) {
         this.services = new BulkChanges.Services(
-                parts.of(Pinset.class), parts.of(PinMerger.class), parts.of(IpfsSwarm.class), executors.clock());
+                new CallerPart<>(parts, Pinset.class),
+                new CallerPart<>(parts, PinMerger.class),
+                parts.of(IpfsSwarm.class),
+                executors.clock());
         this.pins = pins;
         this.executors = executors;
     }
@@ -63,6 +67,7 @@ final class BulkRoutes {
                 Endpoint.post("BulkPin", "/bulk/pin", "Pins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
                         .permission(Permission.ADD)
+                        .callerScoped()
                         .parameters(LIST_PARAMETERS)
                         .parameters(Parameter.query(
                                 "merge",
@@ -76,6 +81,7 @@ final class BulkRoutes {
                 Endpoint.post("BulkUnpin", "/bulk/unpin", "Unpins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
                         .permission(Permission.WRITE)
+                        .callerScoped()
                         .parameters(LIST_PARAMETERS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
                         .response(Payload.lines(Schemas.BULK_RESULT))
@@ -83,6 +89,7 @@ final class BulkRoutes {
                 Endpoint.get("BulkExport", "/bulk/export", "Exports pins as CSV")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(CommonParameters.LISTING)
                         .parameters(SearchParameters.ALL)
                         .parameters(Parameter.query(
@@ -94,9 +101,14 @@ final class BulkRoutes {
     }
 
     private CompletionStage<Void> change(Exchange exchange, boolean pinning) throws IOException {
-        BulkChanges changes = new BulkChanges(services, exchange.request(), pinning);
-        new BulkPipeline(changes, new BulkResponse(exchange, executors, pinning), executors)
-                .run(exchange.body(), charset(exchange.request().parameter("charset")));
+        BulkChanges changes = new BulkChanges(services, exchange, pinning);
+        BulkResponse response = new BulkResponse(exchange, executors, pinning);
+        try {
+            new BulkPipeline(changes, response, executors)
+                    .run(exchange.body(), charset(exchange.request().parameter("charset")));
+        } finally {
+            exchange.auditTarget(response.counts() + (changes.isDryRun() ? " (dry run)" : ""));
+        }
         return CompletableFuture.completedFuture(null);
     }
 
@@ -113,8 +125,8 @@ final class BulkRoutes {
         boolean asJson = PinParameters.bool(exchange.request(), "json", false);
         Listing listing = Listing.of(exchange.request());
         // The parts of a sharded pin are internal, and cannot be pinned again.
-        try (Cursor<Pin> selected = listing.limited(
-                pins.select(listing).filter(pin -> pin.type() == PinType.DATA || pin.type() == PinType.META))) {
+        try (Cursor<Pin> selected = listing.limited(pins.select(exchange.caller(), listing)
+                .filter(pin -> pin.type() == PinType.DATA || pin.type() == PinType.META))) {
             Pin pin = selected.next();
             exchange.announceTrailer(Replies.STREAM_ERROR);
             exchange.header("Content-Type", asJson ? "application/json" : "text/csv; charset=utf-8");

@@ -59,6 +59,7 @@ final class CommandList {
         return Endpoint.get("Commands", "/commands", "Lists the commands that bundles add to ctl and the shell")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
+                .callerScoped()
                 .response(Payload.json(arrayOf(COMMAND)))
                 .json(call -> endpoints.get().stream()
                         .flatMap(endpoint -> endpoint.command().map(command -> describe(endpoint, command)).stream())

@@ -21,8 +21,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.PinView;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
@@ -46,6 +50,7 @@ import org.pinion.spi.part.Parts;
  */
 final class EventStreams implements AutoCloseable {
     private static final int MAX_CLIENTS = 128;
+    private static final int MAX_CLIENTS_OF_USER = 16;
     private static final int MAX_QUEUED = 16 * MAX_CLIENTS;
     private static final int CHUNK_BYTES = 32 << 10;
 
@@ -53,6 +58,7 @@ final class EventStreams implements AutoCloseable {
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
     private final Part<EventLog> log;
+    private final Part<PinRequests> requests;
     private final Lane lane;
     private final Set<Client> clients = new HashSet<>();
     private boolean heartbeatScheduled;
@@ -60,6 +66,7 @@ final class EventStreams implements AutoCloseable {
 
     EventStreams(Parts parts, Executors executors) {
         this.log = parts.of(EventLog.class);
+        this.requests = parts.of(PinRequests.class);
         this.lane = executors.lane("api.restapi.events", MAX_QUEUED);
     }
 
@@ -67,6 +74,7 @@ final class EventStreams implements AutoCloseable {
         return Endpoint.get("Events", "/events", "Streams the events of this peer")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
+                .callerScoped()
                 .parameters(
                         Parameter.query("types", ApiSchema.STRING, "Event types, separated by commas; all by default"),
                         Parameter.query("after", ApiSchema.STRING, "Last-Event-ID for clients that cannot set headers"),
@@ -79,6 +87,10 @@ final class EventStreams implements AutoCloseable {
         Exchange.Request request = exchange.request();
         Set<String> types = types(request.parameter("types"));
         String after = request.header("last-event-id").orElseGet(() -> request.parameter("after"));
+        if (!CallerPart.isOperator(exchange.caller())) {
+            // Fails with status 503 while that can still be sent.
+            requests.get();
+        }
         Client client = new Client(exchange, types, log.get(), after);
         if (!lane.executeAlways(client::begin)) {
             client.reader.close();
@@ -108,10 +120,10 @@ final class EventStreams implements AutoCloseable {
         out.raw("event: ").raw(type).raw("\ndata: {\"reason\":").string(reason).raw("}\n\n");
     }
 
-    private static void write(JsonBuffer out, LoggedEvent logged) {
-        out.raw("id: ").raw(logged.id()).raw("\nevent: ").raw(logged.event().type());
+    private static void write(JsonBuffer out, LoggedEvent logged, Event event) {
+        out.raw("id: ").raw(logged.id()).raw("\nevent: ").raw(event.type());
         out.raw("\ndata: {\"at\":").time(logged.at());
-        logged.event().fields().forEach((name, value) -> JsonValues.field(out.raw(','), name, value));
+        event.fields().forEach((name, value) -> JsonValues.field(out.raw(','), name, value));
         out.raw("}\n\n");
     }
 
@@ -145,6 +157,7 @@ final class EventStreams implements AutoCloseable {
     /** One stream. Its mutable fields and its methods belong to the lane. */
     private final class Client {
         private final Exchange exchange;
+        private final Caller caller;
         private final Set<String> types;
         private final EventReader reader;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -153,19 +166,16 @@ final class EventStreams implements AutoCloseable {
 
         Client(Exchange exchange, Set<String> types, EventLog source, String after) {
             this.exchange = exchange;
+            this.caller = exchange.caller();
             this.types = types;
             this.reader = source.open(after, () -> lane.executeAlways(this::pump));
         }
 
         void begin() {
-            if (closed || clients.size() >= MAX_CLIENTS) {
+            ClusterException refusal = refusal();
+            if (refusal != null) {
                 reader.close();
-                ended.completeExceptionally(
-                        closed
-                                ? stopping()
-                                : new ClusterException(
-                                        ErrorCode.UNAVAILABLE,
-                                        "events have " + MAX_CLIENTS + " readers already; close one"));
+                ended.completeExceptionally(refusal);
                 return;
             }
             clients.add(this);
@@ -189,13 +199,17 @@ final class EventStreams implements AutoCloseable {
             }
             JsonBuffer out = new JsonBuffer(512);
             try {
+                PinView view = view();
                 while (out.size() < CHUNK_BYTES) {
                     LoggedEvent logged = reader.poll();
                     if (logged == null) {
                         break;
                     }
-                    if (types.isEmpty() || types.contains(logged.event().type())) {
-                        write(out, logged);
+                    Event event = view == null
+                            ? logged.event()
+                            : view.visible(logged.event()).orElse(null);
+                    if (event != null && (types.isEmpty() || types.contains(event.type()))) {
+                        write(out, logged, event);
                     }
                 }
             } catch (ClusterException e) {
@@ -209,6 +223,39 @@ final class EventStreams implements AutoCloseable {
             } else if (last) {
                 end();
             }
+        }
+
+        /** Null for an operator, who sees every event. The lane must not wait for a service. */
+        private @Nullable PinView view() {
+            if (CallerPart.isOperator(caller)) {
+                return null;
+            }
+            PinRequests all = requests.now();
+            if (all == null) {
+                throw stopping();
+            }
+            return all.view(caller);
+        }
+
+        /** Why the stream cannot begin; null if it can. */
+        private @Nullable ClusterException refusal() {
+            if (closed) {
+                return stopping();
+            }
+            if (clients.size() >= MAX_CLIENTS) {
+                return new ClusterException(
+                        ErrorCode.UNAVAILABLE, "events have " + MAX_CLIENTS + " readers already; close one");
+            }
+            if (!CallerPart.isOperator(caller)
+                    && clients.stream()
+                                    .filter(other -> other.caller.user().equals(caller.user()))
+                                    .count()
+                            >= MAX_CLIENTS_OF_USER) {
+                return new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "user " + caller.user() + " has " + MAX_CLIENTS_OF_USER + " event streams already; close one");
+            }
+            return null;
         }
 
         void send(JsonBuffer text) {

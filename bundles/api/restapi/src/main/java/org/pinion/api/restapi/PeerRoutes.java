@@ -56,17 +56,20 @@ final class PeerRoutes {
                 Endpoint.get("ID", "/id", "Returns the identity of this peer")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .response(Payload.json(Schemas.PEER))
                         .raw(exchange -> Replies.later(exchange, peers.call(all -> all.id()), JsonRecords::peer)),
                 Endpoint.get("Version", "/version", "Returns the version of this peer")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .response(Payload.json(Schemas.VERSION))
                         .raw(exchange ->
                                 Replies.document(exchange, 200, out -> JsonRecords.version(out, Versions.FULL))),
                 Endpoint.get("Peers", "/peers", "Lists the peers of the cluster")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .response(Payload.lines(Schemas.PEER))
                         .raw(exchange ->
                                 Replies.lines(executors, exchange, peers.get().list(), JsonRecords::peer)),

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -27,6 +28,8 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
@@ -53,20 +56,22 @@ final class PinRoutes implements AutoCloseable {
     private static final int MOST_READ_AHEAD = 2;
 
     private final Semaphore readingAhead = new Semaphore(MOST_READ_AHEAD);
-    private final Part<Pinset> pinset;
-    private final Part<PinIndexes> indexes;
-    private final Part<PinFinder> finder;
-    private final Part<PinMerger> merger;
+    private final CallerPart<Pinset> pinset;
+    private final CallerPart<PinIndexes> indexes;
+    private final CallerPart<PinFinder> finder;
+    private final CallerPart<PinMerger> merger;
     private final Part<SizeReports> sizes;
+    private final Part<PinRequests> requests;
     private final Executors executors;
     private final PinDispatcher dispatcher;
 
     PinRoutes(Parts parts, Executors executors) {
-        pinset = parts.of(Pinset.class);
-        indexes = parts.of(PinIndexes.class);
-        finder = parts.of(PinFinder.class);
-        merger = parts.of(PinMerger.class);
+        pinset = new CallerPart<>(parts, Pinset.class);
+        indexes = new CallerPart<>(parts, PinIndexes.class);
+        finder = new CallerPart<>(parts, PinFinder.class);
+        merger = new CallerPart<>(parts, PinMerger.class);
         sizes = parts.of(SizeReports.class);
+        requests = parts.of(PinRequests.class);
         this.executors = executors;
         dispatcher = new PinDispatcher(executors, this::pin);
     }
@@ -81,6 +86,7 @@ final class PinRoutes implements AutoCloseable {
                 Endpoint.get("Allocations", "/allocations", "Lists the pin set, ordered by CID")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(Parameter.query(
                                 "filter",
                                 ApiSchema.STRING,
@@ -93,6 +99,7 @@ final class PinRoutes implements AutoCloseable {
                 Endpoint.get("Allocation", "/allocations/{hash}", "Returns one pin of the pin set")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(CommonParameters.HASH, SizeLookup.PARAMETER)
                         .response(Payload.json(Schemas.PIN))
                         .raw(this::one));
@@ -103,6 +110,7 @@ final class PinRoutes implements AutoCloseable {
         endpoints.add(Endpoint.post("Pin", "/pins/{hash}", "Pins a CID")
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
+                .callerScoped()
                 .parameters(CommonParameters.HASH)
                 .parameters(CommonParameters.PIN_OPTIONS)
                 .parameters(MergeParameters.ALL)
@@ -114,6 +122,7 @@ final class PinRoutes implements AutoCloseable {
             endpoints.add(Endpoint.post("PinPath", path, "Resolves a path and pins its CID")
                     .tag(Tags.REFERENCE)
                     .permission(Permission.ADD)
+                    .callerScoped()
                     .parameters(rest)
                     .parameters(CommonParameters.PIN_OPTIONS)
                     .parameters(MergeParameters.ALL)
@@ -122,6 +131,7 @@ final class PinRoutes implements AutoCloseable {
             endpoints.add(Endpoint.delete("UnpinPath", path, "Resolves a path and unpins its CID")
                     .tag(Tags.REFERENCE)
                     .permission(Permission.WRITE)
+                    .callerScoped()
                     .parameters(rest)
                     .response(Payload.json(Schemas.PIN))
                     .raw(exchange -> unpinPath(exchange, space)));
@@ -129,6 +139,7 @@ final class PinRoutes implements AutoCloseable {
         endpoints.add(Endpoint.delete("Unpin", "/pins/{hash}", "Unpins a CID and returns the removed pin")
                 .tag(Tags.REFERENCE)
                 .permission(Permission.WRITE)
+                .callerScoped()
                 .parameters(CommonParameters.HASH)
                 .response(Payload.json(Schemas.PIN))
                 .raw(this::unpin));
@@ -139,8 +150,8 @@ final class PinRoutes implements AutoCloseable {
         Exchange.Request request = exchange.request();
         Set<PinType> types = Listing.types("filter", request.parameter("filter"));
         Listing listing = Listing.of(request);
-        SizeLookup lookup = SizeLookup.of(exchange, sizes);
-        Cursor<Pin> pins = select(listing);
+        SizeLookup lookup = SizeLookup.of(exchange, sizes, requests);
+        Cursor<Pin> pins = select(exchange.caller(), listing);
         Cursor<Pin> wanted = types.isEmpty() ? pins : pins.filter(pin -> types.contains(pin.type()));
         return Replies.lines(
                 executors,
@@ -149,25 +160,25 @@ final class PinRoutes implements AutoCloseable {
                 SizeLookup.pins(lookup));
     }
 
-    /** The pins that meet the conditions of a list, from its start on, without its limit. */
-    Cursor<Pin> select(Listing listing) {
+    /** The caller's pins that meet the conditions of a list, from its start on, without its limit. */
+    Cursor<Pin> select(Caller caller, Listing listing) {
         SearchParameters search = listing.search();
         if (search.isUsed()) {
             Cid after = listing.after();
-            PinOrder.Position start = after == null ? null : search.position(after, pinset, sizes);
-            return finder.get().search(listing.query(), search.text(), search.order(), start);
+            PinOrder.Position start = after == null ? null : search.position(after, () -> pinset.get(caller), sizes);
+            return finder.get(caller).search(listing.query(), search.text(), search.order(), start);
         }
         return listing.selects()
-                ? indexes.get().find(listing.query(), listing.after())
-                : pinset.get().list(listing.after());
+                ? indexes.get(caller).find(listing.query(), listing.after())
+                : pinset.get(caller).list(listing.after());
     }
 
     private CompletionStage<Void> one(Exchange exchange) {
         Cid cid = hash(exchange);
-        Pin pin = pinset.get()
+        Pin pin = pinset.get(exchange.caller())
                 .get(cid)
                 .orElseThrow(() -> new ClusterException(ErrorCode.NOT_FOUND, "pin is not part of the pinset"));
-        SizeLookup lookup = SizeLookup.of(exchange, sizes);
+        SizeLookup lookup = SizeLookup.of(exchange, sizes, requests);
         return Replies.document(exchange, 200, out -> SizeLookup.pins(lookup).accept(out, pin));
     }
 
@@ -176,11 +187,11 @@ final class PinRoutes implements AutoCloseable {
         PinOptions options = options(exchange);
         PinMerge merge = MergeParameters.of(exchange.request());
         if (merge != null) {
-            return merged(exchange, merger.call(pins -> pins.merge(Pin.of(cid, options), merge)));
+            return merged(exchange, merger.call(exchange.caller(), pins -> pins.merge(Pin.of(cid, options), merge)));
         }
         return Replies.later(
                 exchange,
-                pinset.call(pins -> pins.pin(Pin.of(cid, options))),
+                pinset.call(exchange.caller(), pins -> pins.pin(Pin.of(cid, options))),
                 (out, pin) -> JsonRecords.pin(out, pin, true));
     }
 
@@ -199,29 +210,33 @@ final class PinRoutes implements AutoCloseable {
         PinOptions options = options(exchange);
         PinMerge merge = MergeParameters.of(exchange.request());
         if (merge != null) {
-            return merged(exchange, merger.call(pins -> pins.mergePath(path.toString(), options, merge)));
+            return merged(
+                    exchange, merger.call(exchange.caller(), pins -> pins.mergePath(path.toString(), options, merge)));
         }
-        CompletionStage<Pin> pin = change(pins -> path.bareCid()
-                .map(cid -> pins.pin(Pin.of(cid, options)))
-                .orElseGet(() -> pins.pinPath(path.toString(), options)));
+        CompletionStage<Pin> pin = change(
+                exchange,
+                pins -> path.bareCid()
+                        .map(cid -> pins.pin(Pin.of(cid, options)))
+                        .orElseGet(() -> pins.pinPath(path.toString(), options)));
         return Replies.later(exchange, pin, (out, value) -> JsonRecords.pin(out, value, true));
     }
 
     private CompletionStage<Void> unpin(Exchange exchange) {
         Cid cid = hash(exchange);
-        return Replies.later(exchange, change(pins -> pins.unpin(cid)), (out, pin) -> JsonRecords.pin(out, pin, false));
+        return Replies.later(
+                exchange, change(exchange, pins -> pins.unpin(cid)), (out, pin) -> JsonRecords.pin(out, pin, false));
     }
 
     private CompletionStage<Void> unpinPath(Exchange exchange, String space) {
         IpfsPath path = path(exchange, space);
-        CompletionStage<Pin> pin =
-                change(pins -> path.bareCid().map(pins::unpin).orElseGet(() -> pins.unpinPath(path.toString())));
+        CompletionStage<Pin> pin = change(
+                exchange, pins -> path.bareCid().map(pins::unpin).orElseGet(() -> pins.unpinPath(path.toString())));
         return Replies.later(exchange, pin, (out, value) -> JsonRecords.pin(out, value, false));
     }
 
     /** One change, for which the client and this thread wait. */
-    private CompletionStage<Pin> change(Function<Pinset, CompletionStage<Pin>> made) {
-        return CallerWaits.during(() -> pinset.call(made));
+    private CompletionStage<Pin> change(Exchange exchange, Function<Pinset, CompletionStage<Pin>> made) {
+        return CallerWaits.during(() -> pinset.call(exchange.caller(), made));
     }
 
     private PinOptions options(Exchange exchange) {

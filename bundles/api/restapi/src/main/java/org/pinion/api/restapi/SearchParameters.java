@@ -15,6 +15,7 @@ package org.pinion.api.restapi;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -84,7 +85,7 @@ record SearchParameters(
     }
 
     /** The place of the last pin of the previous page: as the request says, or else as the pin is now. */
-    PinOrder.Position position(Cid after, Part<Pinset> pinset, Part<SizeReports> sizes) {
+    PinOrder.Position position(Cid after, Supplier<Pinset> pinset, Part<SizeReports> sizes) {
         if (afterValue != null || order.key() == PinOrder.Key.CID) {
             return parsePosition(after, afterValue == null ? "" : afterValue);
         }

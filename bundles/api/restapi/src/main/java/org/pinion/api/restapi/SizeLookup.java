@@ -16,12 +16,16 @@ package org.pinion.api.restapi;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.capacity.FetchProgress;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.capacity.Sized;
@@ -41,13 +45,22 @@ final class SizeLookup {
     /** Each peer is asked once for a whole list. */
     private final Map<PeerId, Map<Cid, FetchProgress>> fetching = new HashMap<>();
 
-    private SizeLookup(SizeReports reports) {
+    private final Predicate<Cid> visible;
+
+    private SizeLookup(SizeReports reports, Predicate<Cid> visible) {
         this.reports = reports;
+        this.visible = visible;
     }
 
     /** Null if the request does not ask for sizes. */
-    static @Nullable SizeLookup of(Exchange exchange, Part<SizeReports> reports) {
-        return PinParameters.bool(exchange.request(), PARAMETER.name(), false) ? new SizeLookup(reports.get()) : null;
+    static @Nullable SizeLookup of(Exchange exchange, Part<SizeReports> reports, Part<PinRequests> requests) {
+        if (!PinParameters.bool(exchange.request(), PARAMETER.name(), false)) {
+            return null;
+        }
+        Caller caller = exchange.caller();
+        return new SizeLookup(
+                reports.get(),
+                CallerPart.isOperator(caller) ? cid -> true : requests.get().view(caller)::sees);
     }
 
     /** Writes a stored pin, with its size if there is a lookup. */
@@ -73,6 +86,10 @@ final class SizeLookup {
     }
 
     private Sized<GlobalPinInfo> sized(GlobalPinInfo info) {
+        // Every CID has a status, so a size would reveal that somebody else has pinned it.
+        if (!visible.test(info.cid())) {
+            return new Sized<>(info, null, Map.of());
+        }
         Map<PeerId, FetchProgress> progress = new HashMap<>();
         info.peers().forEach((peer, status) -> {
             if (status.status() == TrackerStatus.PINNING) {

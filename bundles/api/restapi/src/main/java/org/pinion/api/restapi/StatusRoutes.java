@@ -24,11 +24,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.StatusFilter;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -51,16 +54,18 @@ final class StatusRoutes {
     private static final int CIDS_AT_ONCE = 32;
     private static final long ONE_STATUS_SECONDS = 120;
 
-    private final Part<PinStatuses> statuses;
+    private final CallerPart<PinStatuses> statuses;
     private final Part<PinReconciler> reconciler;
     private final Part<SizeReports> sizes;
+    private final Part<PinRequests> requests;
     private final PinRoutes pins;
     private final Executors executors;
 
     StatusRoutes(Parts parts, PinRoutes pins, Executors executors) {
-        statuses = parts.of(PinStatuses.class);
+        statuses = new CallerPart<>(parts, PinStatuses.class);
         reconciler = parts.of(PinReconciler.class);
         sizes = parts.of(SizeReports.class);
+        requests = parts.of(PinRequests.class);
         this.pins = pins;
         this.executors = executors;
     }
@@ -93,6 +98,7 @@ final class StatusRoutes {
                 Endpoint.get("StatusAll", "/pins", "Lists the status of pins on all peers")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(
                                 CommonParameters.LOCAL,
                                 Parameter.query(
@@ -111,18 +117,21 @@ final class StatusRoutes {
                 Endpoint.post("Recover", "/pins/{hash}/recover", "Retries a failed pin or unpin")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.WRITE)
+                        .callerScoped()
                         .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::recover),
                 Endpoint.post("RecoverAll", "/pins/recover", "Retries all failed pins and unpins and lists them")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.WRITE)
+                        .callerScoped()
                         .parameters(CommonParameters.LOCAL)
                         .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::recoverAll),
                 Endpoint.get("Status", "/pins/{hash}", "Returns the status of one CID")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(CommonParameters.HASH, CommonParameters.LOCAL, SizeLookup.PARAMETER)
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::one));
@@ -131,7 +140,7 @@ final class StatusRoutes {
     private CompletionStage<Void> all(Exchange exchange) {
         Exchange.Request request = exchange.request();
         boolean local = PinParameters.local(request);
-        SizeLookup lookup = SizeLookup.of(exchange, sizes);
+        SizeLookup lookup = SizeLookup.of(exchange, sizes, requests);
         String cids = request.parameter("cids");
         if (!cids.isEmpty()) {
             return some(exchange, cids, local, lookup);
@@ -145,24 +154,24 @@ final class StatusRoutes {
         // a page of all pins is short: its pins are asked for one by one, instead of reading over all statuses before
         // it
         Cursor<GlobalPinInfo> infos = listing.selects() || (listing.isPaged() && filter.bits() == 0)
-                ? new Statuses(pins.select(listing), ask(local), filter)
-                : all(local, filter, listing.after());
+                ? new Statuses(pins.select(exchange.caller(), listing), ask(exchange.caller(), local), filter)
+                : all(exchange.caller(), local, filter, listing.after());
         return Replies.lines(executors, exchange, listing.limited(infos), SizeLookup.statuses(lookup));
     }
 
-    private Cursor<GlobalPinInfo> all(boolean local, StatusFilter filter, @Nullable Cid after) {
-        PinStatuses statuses = this.statuses.get();
+    private Cursor<GlobalPinInfo> all(Caller caller, boolean local, StatusFilter filter, @Nullable Cid after) {
+        PinStatuses statuses = this.statuses.get(caller);
         Cursor<GlobalPinInfo> infos =
                 local ? statuses.statusAllLocal(filter).map(GlobalPinInfo::of) : statuses.statusAll(filter);
         return after == null ? infos : infos.filter(info -> info.cid().compareTo(after) > 0);
     }
 
-    private Function<Cid, CompletableFuture<GlobalPinInfo>> ask(boolean local) {
+    private Function<Cid, CompletableFuture<GlobalPinInfo>> ask(Caller caller, boolean local) {
         return local
-                ? cid -> statuses.call(all -> all.statusLocal(cid))
+                ? cid -> statuses.call(caller, all -> all.statusLocal(cid))
                         .thenApply(GlobalPinInfo::of)
                         .toCompletableFuture()
-                : cid -> statuses.call(all -> all.status(cid)).toCompletableFuture();
+                : cid -> statuses.call(caller, all -> all.status(cid)).toCompletableFuture();
     }
 
     private CompletionStage<Void> some(Exchange exchange, String list, boolean local, @Nullable SizeLookup lookup) {
@@ -170,14 +179,15 @@ final class StatusRoutes {
         for (String text : list.split(",")) {
             wanted.add(PinParameters.cid(text, "error decoding Cid: "));
         }
-        return Replies.lines(executors, exchange, new Several(wanted, ask(local)), SizeLookup.statuses(lookup));
+        return Replies.lines(
+                executors, exchange, new Several(wanted, ask(exchange.caller(), local)), SizeLookup.statuses(lookup));
     }
 
     private CompletionStage<Void> one(Exchange exchange) {
         Cid cid = PinRoutes.hash(exchange);
-        SizeLookup lookup = SizeLookup.of(exchange, sizes);
-        CompletionStage<GlobalPinInfo> status = CallerWaits.during(
-                () -> ask(PinParameters.local(exchange.request())).apply(cid));
+        SizeLookup lookup = SizeLookup.of(exchange, sizes, requests);
+        CompletionStage<GlobalPinInfo> status = CallerWaits.during(() ->
+                ask(exchange.caller(), PinParameters.local(exchange.request())).apply(cid));
         if (lookup != null) {
             // The lookup blocks, so it stays on this worker.
             GlobalPinInfo info = Replies.await(status);
@@ -189,7 +199,8 @@ final class StatusRoutes {
 
     private CompletionStage<Void> sync(Exchange exchange) {
         Cid cid = PinRoutes.hash(exchange);
-        Function<Cid, CompletableFuture<GlobalPinInfo>> ask = ask(PinParameters.local(exchange.request()));
+        Function<Cid, CompletableFuture<GlobalPinInfo>> ask =
+                ask(exchange.caller(), PinParameters.local(exchange.request()));
         CompletionStage<GlobalPinInfo> status =
                 reconciler.call(tracker -> tracker.reconcile(cid)).thenCompose(compared -> ask.apply(cid));
         return Replies.later(exchange, status, JsonRecords::status);
@@ -198,13 +209,13 @@ final class StatusRoutes {
     private CompletionStage<Void> recover(Exchange exchange) {
         Cid cid = PinRoutes.hash(exchange);
         CompletionStage<GlobalPinInfo> status = PinParameters.local(exchange.request())
-                ? statuses.call(all -> all.recoverLocal(cid)).thenApply(GlobalPinInfo::of)
-                : statuses.call(all -> all.recover(cid));
+                ? statuses.call(exchange.caller(), all -> all.recoverLocal(cid)).thenApply(GlobalPinInfo::of)
+                : statuses.call(exchange.caller(), all -> all.recover(cid));
         return Replies.later(exchange, status, JsonRecords::status);
     }
 
     private CompletionStage<Void> recoverAll(Exchange exchange) {
-        PinStatuses statuses = this.statuses.get();
+        PinStatuses statuses = this.statuses.get(exchange.caller());
         Cursor<GlobalPinInfo> infos = PinParameters.local(exchange.request())
                 ? statuses.recoverAllLocal().map(GlobalPinInfo::of)
                 : statuses.recoverAll();
@@ -217,7 +228,7 @@ final class StatusRoutes {
         return Replies.lines(
                 executors,
                 exchange,
-                all(PinParameters.local(exchange.request()), OUT_OF_SYNC, null),
+                all(exchange.caller(), PinParameters.local(exchange.request()), OUT_OF_SYNC, null),
                 JsonRecords::status);
     }
 

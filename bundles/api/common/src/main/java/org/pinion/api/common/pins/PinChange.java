@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.ipfsproxy;
+package org.pinion.api.common.pins;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -62,7 +62,7 @@ record PinChange(String done, Predicate<Cid> isRefused, Function<Cid, Completion
 
     private static void await(CompletionStage<Pin> result, String prefix) {
         try {
-            Replies.await(result);
+            KuboReplies.await(result);
         } catch (ClusterException e) {
             throw prefix.isEmpty() ? e : new ClusterException(e.code(), prefix + e.getMessage(), e);
         }

@@ -11,13 +11,14 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.ipfsproxy;
+package org.pinion.api.common.pins;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -36,25 +37,34 @@ import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
-/** Commands that change pins: they act on the cluster's pin set. */
-final class PinCalls {
+/** Kubo's {@code pin/add}, {@code pin/rm} and {@code pin/update} on the caller's pins in the cluster. Its methods block. */
+public final class ClusterPinCommands {
     private static final String PATH_ERROR = "Error parsing IPFS Path: ";
     /** Kubo's limit. */
     private static final int MAX_NAME_BYTES = 255;
 
-    private final Part<Pinset> pinset;
+    private static final int AUDITED_CIDS = 3;
+
+    private final CallerPart<Pinset> pinset;
     private final Part<IpfsSwarm> swarm;
 
-    PinCalls(Parts parts) {
-        pinset = parts.of(Pinset.class);
+    /** Creates the commands. */
+    public ClusterPinCommands(Parts parts) {
+        pinset = new CallerPart<>(parts, Pinset.class);
         swarm = parts.of(IpfsSwarm.class);
     }
 
-    CompletionStage<Void> add(Exchange exchange, @Nullable String segment) throws IOException {
+    /**
+     * Pins all arguments, and responds when the pins are durable.
+     *
+     * @param segment an argument that was given as the last segment of the path; null if there is none
+     */
+    public CompletionStage<Void> add(Exchange exchange, @Nullable String segment) throws IOException {
         PinOptions options = options(exchange.request());
         CidText text = CidText.of(exchange.request());
         List<Cid> cids = resolved(arguments(exchange, segment), PATH_ERROR);
-        Pinset pins = pinset.get();
+        audit(exchange, cids);
+        Pinset pins = pinset.get(exchange.caller());
         new PinChange(
                         "pinned",
                         cid -> pins.get(cid)
@@ -91,10 +101,12 @@ final class PinCalls {
                 || (wanted == PinMode.DIRECT && PinMode.ofDepth(old.maxDepth()) == PinMode.RECURSIVE);
     }
 
-    CompletionStage<Void> remove(Exchange exchange, @Nullable String segment) throws IOException {
+    /** Unpins all arguments, or none if one is not pinned. */
+    public CompletionStage<Void> remove(Exchange exchange, @Nullable String segment) throws IOException {
         CidText text = CidText.of(exchange.request());
         List<Cid> cids = resolved(arguments(exchange, segment), PATH_ERROR);
-        Pinset pins = pinset.get();
+        audit(exchange, cids);
+        Pinset pins = pinset.get(exchange.caller());
         new PinChange(
                         "unpinned",
                         cid -> pins.get(cid)
@@ -105,12 +117,12 @@ final class PinCalls {
         return pins(exchange, text, cids);
     }
 
-    /** The new pin is there before the old one goes. */
-    CompletionStage<Void> update(Exchange exchange) {
+    /** Replaces a pin. The new pin is durable before the old one is removed. */
+    public CompletionStage<Void> update(Exchange exchange) {
         List<String> paths = exchange.request().query().getOrDefault("arg", List.of());
         if (paths.size() < 2) {
             String missing = paths.isEmpty() ? "from-path" : "to-path";
-            return Replies.error(exchange, 400, "argument \"" + missing + "\" is required");
+            return KuboReplies.error(exchange, 400, "argument \"" + missing + "\" is required");
         }
         CidText text = CidText.of(exchange.request());
         boolean unpin = !exchange.request().parameter("unpin").equals("false");
@@ -118,17 +130,23 @@ final class PinCalls {
                 .get(0);
         Cid to = resolved(paths.subList(1, 2), "error parsing \"to-path\" argument: ")
                 .get(0);
-        Pinset pins = pinset.get();
+        audit(exchange, List.of(from, to));
+        Pinset pins = pinset.get(exchange.caller());
         if (!from.equals(to)) {
-            Replies.await(
+            KuboReplies.await(
                     pins.pin(Pin.of(to, PinOptions.builder().pinUpdate(from).build())));
             if (unpin) {
-                Replies.await(pins.unpin(from));
+                KuboReplies.await(pins.unpin(from));
             }
         } else if (pins.get(from).isEmpty()) {
             throw new ClusterException(ErrorCode.NOT_FOUND, "'from' cid was not recursively pinned already");
         }
         return pins(exchange, text, List.of(from, to));
+    }
+
+    private static void audit(Exchange exchange, List<Cid> cids) {
+        String named = cids.stream().limit(AUDITED_CIDS).map(Cid::toString).collect(Collectors.joining(" "));
+        exchange.auditTarget(cids.size() > AUDITED_CIDS ? cids.size() + " CIDs, starting with " + named : named);
     }
 
     private static List<String> arguments(Exchange exchange, @Nullable String segment) throws IOException {
@@ -141,16 +159,16 @@ final class PinCalls {
         List<IpfsPath> paths = new ArrayList<>();
         for (String text : texts) {
             try {
-                paths.add(ProxyPaths.parse(text));
+                paths.add(CommandPaths.parse(text));
             } catch (IllegalArgumentException e) {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, prefix + e.getMessage(), e);
             }
         }
-        return paths.stream().map(path -> ProxyPaths.resolve(path, swarm)).toList();
+        return paths.stream().map(path -> CommandPaths.resolve(path, swarm)).toList();
     }
 
     private static CompletionStage<Void> pins(Exchange exchange, CidText text, List<Cid> cids) {
-        return Replies.document(exchange, 200, out -> {
+        return KuboReplies.document(exchange, 200, out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("Pins");
             for (Cid cid : cids) {

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.ipfsproxy;
+package org.pinion.api.common.pins;
 
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -19,9 +19,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Part;
 
-/** Parses and resolves the path arguments of intercepted commands, with the reference's rules and errors. */
-final class ProxyPaths {
-    private ProxyPaths() {}
+/** Parses and resolves the path arguments of the cluster's commands, with the reference's rules and errors. */
+final class CommandPaths {
+    private CommandPaths() {}
 
     /**
      * Parses a path, with or without its {@code /ipfs/}.
@@ -42,6 +42,6 @@ final class ProxyPaths {
 
     /** The CID that a path leads to. Blocks if the IPFS node has to resolve it. */
     static Cid resolve(IpfsPath path, Part<IpfsSwarm> swarm) {
-        return path.bareCid().orElseGet(() -> Replies.await(swarm.call(node -> node.resolve(path.toString()))));
+        return path.bareCid().orElseGet(() -> KuboReplies.await(swarm.call(node -> node.resolve(path.toString()))));
     }
 }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.ipfsproxy;
+package org.pinion.api.common.pins;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ import org.pinion.spi.http.PinParameters;
  *
  * @spec https://docs.ipfs.tech/reference/kubo/rpc/#api-v0-add
  */
-final class AddOptions {
+final class ClusterAddOptions {
     private static final Map<String, String> SHORT = Map.of(
             "p", "progress",
             "w", "wrap-with-directory",
@@ -49,7 +49,7 @@ final class AddOptions {
     private final Map<String, List<String>> query = new LinkedHashMap<>();
     private final Exchange.Request request;
 
-    private AddOptions(Exchange.Request request) {
+    private ClusterAddOptions(Exchange.Request request) {
         this.request = request;
     }
 
@@ -60,12 +60,22 @@ final class AddOptions {
      * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} that names the option
      */
     static Exchange.Request translated(Exchange.Request request, Map<String, String> imports) {
-        return new AddOptions(request).translate(imports);
+        return new ClusterAddOptions(request).translate(imports);
     }
 
     /** Whether the node alone does it: nothing is stored, or what is stored refers to the node's own files. */
     static boolean isNodes(Exchange.Request request) {
-        return Stream.of("nocopy", "only-hash", "n").map(request::parameter).anyMatch(AddOptions::isTrue);
+        return Stream.of("nocopy", "only-hash", "n").map(request::parameter).anyMatch(ClusterAddOptions::isTrue);
+    }
+
+    /** Whether the request leaves blocks unpinned, or changes the node's own files. A malformed flag counts as doing so. */
+    static boolean writesOutsidePinset(Exchange.Request request) {
+        Map<String, List<String>> query = request.query();
+        return query.containsKey("to-files")
+                || query.getOrDefault("pin", List.of()).stream().anyMatch(value -> !value.isEmpty() && !isTrue(value))
+                || Stream.of("no-pin", "nocopy")
+                        .flatMap(name -> query.getOrDefault(name, List.<String>of()).stream())
+                        .anyMatch(value -> !value.equals("false"));
     }
 
     private Exchange.Request translate(Map<String, String> imports) {
@@ -110,7 +120,7 @@ final class AddOptions {
             }
             set("no-pin", "true");
         }
-        PinCalls.name(request, "pin-name");
+        ClusterPinCommands.name(request, "pin-name");
     }
 
     private void attributes() {

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.ipfsproxy;
+package org.pinion.api.common.pins;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.nio.ByteBuffer;
@@ -35,15 +35,16 @@ import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
-/** {@code pin/ls}: the cluster's pin set, as Kubo lists its own. */
-final class PinListing {
+/** {@code pin/ls}: the caller's pins in the cluster, in Kubo's format. */
+public final class ClusterPinListing {
     private static final int CHUNK_CHARS = 32 << 10;
 
-    private final Part<Pinset> pinset;
+    private final CallerPart<Pinset> pinset;
     private final Part<IpfsSwarm> swarm;
 
-    PinListing(Parts parts) {
-        pinset = parts.of(Pinset.class);
+    /** Creates the command. */
+    public ClusterPinListing(Parts parts) {
+        pinset = new CallerPart<>(parts, Pinset.class);
         swarm = parts.of(IpfsSwarm.class);
     }
 
@@ -65,7 +66,7 @@ final class PinListing {
                     throw PinParameters.bad(
                             "invalid type '" + type + "', must be one of {direct, indirect, recursive, all}");
             }
-            String part = PinCalls.name(request, request.query().containsKey("n") ? "n" : "name");
+            String part = ClusterPinCommands.name(request, request.query().containsKey("n") ? "n" : "name");
             return new Query(
                     CidText.of(request),
                     type,
@@ -102,7 +103,12 @@ final class PinListing {
         }
     }
 
-    CompletionStage<Void> list(Exchange exchange, @Nullable String segment) {
+    /**
+     * Lists the arguments, or all pins if there are none. Blocks while the client reads.
+     *
+     * @param segment an argument that was given as the last segment of the path; null if there is none
+     */
+    public CompletionStage<Void> list(Exchange exchange, @Nullable String segment) {
         Query query = Query.of(exchange.request());
         List<String> arguments =
                 segment == null ? exchange.request().query().getOrDefault("arg", List.of()) : List.of(segment);
@@ -116,8 +122,8 @@ final class PinListing {
     private CompletionStage<Void> some(Exchange exchange, Query query, List<String> arguments) {
         List<String> found = new ArrayList<>();
         for (String argument : arguments) {
-            Pin pin = pinset.get()
-                    .get(ProxyPaths.resolve(path(argument), swarm))
+            Pin pin = pinset.get(exchange.caller())
+                    .get(CommandPaths.resolve(path(argument), swarm))
                     .filter(query::wants)
                     .orElseThrow(() ->
                             new ClusterException(ErrorCode.NOT_FOUND, "Error: path '" + argument + "' is not pinned"));
@@ -131,7 +137,7 @@ final class PinListing {
 
     private static IpfsPath path(String text) {
         try {
-            return ProxyPaths.parse(text);
+            return CommandPaths.parse(text);
         } catch (IllegalArgumentException e) {
             throw PinParameters.bad(String.valueOf(e.getMessage()));
         }
@@ -139,7 +145,7 @@ final class PinListing {
 
     /** Pulled as the client takes it; a failure in the middle leaves the document without its end. */
     private CompletionStage<Void> all(Exchange exchange, Query query) {
-        try (Cursor<Pin> pins = pinset.get().list(null).filter(query::wants)) {
+        try (Cursor<Pin> pins = pinset.get(exchange.caller()).list(null).filter(query::wants)) {
             StringBuilder out = new StringBuilder("{\"Keys\":{");
             boolean first = true;
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
@@ -153,22 +159,26 @@ final class PinListing {
     }
 
     private CompletionStage<Void> lines(Exchange exchange, Query query) {
-        exchange.announceTrailer(Replies.STREAM_ERROR);
-        try (Cursor<Pin> pins = pinset.get().list(null).filter(query::wants)) {
+        if (!CallerPart.isOperator(exchange.caller())) {
+            // Fails with status 503 while that can still be sent.
+            pinset.get(exchange.caller());
+        }
+        exchange.announceTrailer(KuboReplies.STREAM_ERROR);
+        try (Cursor<Pin> pins = pinset.get(exchange.caller()).list(null).filter(query::wants)) {
             StringBuilder out = new StringBuilder();
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
                 flush(exchange, out.append(query.line(pin)).append('\n'), CHUNK_CHARS);
             }
             flush(exchange, out, 1);
         } catch (ClusterException failed) {
-            exchange.trailer(Replies.STREAM_ERROR, failed.getMessage());
+            exchange.trailer(KuboReplies.STREAM_ERROR, failed.getMessage());
         }
         return CompletableFuture.completedFuture(null);
     }
 
     private static void flush(Exchange exchange, StringBuilder out, int atLeast) {
         if (out.length() >= atLeast) {
-            Replies.await(exchange.write(StandardCharsets.UTF_8.encode(out.toString())));
+            KuboReplies.await(exchange.write(StandardCharsets.UTF_8.encode(out.toString())));
             out.setLength(0);
         }
     }

@@ -1,0 +1,102 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.common.pins;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.http.Exchange;
+
+/** Writes the cluster's responses to Kubo's commands, in Kubo's formats. */
+public final class KuboReplies {
+    /** The trailer that reports a failure after the response has begun. */
+    public static final String STREAM_ERROR = "X-Stream-Error";
+
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private KuboReplies() {}
+
+    /** The content of a JSON document. */
+    public interface Document {
+        /** Writes one value. */
+        void write(JsonGenerator out) throws IOException;
+    }
+
+    /** Sends a whole response. */
+    public static CompletionStage<Void> document(Exchange exchange, int status, Document content) {
+        ByteBuffer bytes = bytes(content, "");
+        exchange.status(status).header("Content-Length", Integer.toString(bytes.remaining()));
+        return exchange.write(bytes);
+    }
+
+    /** Sends Kubo's error document. */
+    public static CompletionStage<Void> error(Exchange exchange, int status, String message) {
+        return document(exchange, status, out -> {
+            out.writeStartObject();
+            out.writeStringField("Message", message);
+            out.writeNumberField("Code", 0);
+            out.writeStringField("Type", "error");
+            out.writeEndObject();
+        });
+    }
+
+    /** Encodes a document, followed by {@code end}. */
+    static ByteBuffer bytes(Document content, String end) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = JSON.createGenerator(bytes)) {
+            content.write(out);
+            out.writeRaw(end);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    /** Sends one line of a stream, and blocks until the socket has taken it. */
+    public static void line(Exchange exchange, Document content) {
+        await(exchange.write(bytes(content, "\n")));
+    }
+
+    /**
+     * Blocks on a stage that has a time limit of its own.
+     *
+     * @throws ClusterException if the stage fails
+     */
+    public static <T> T await(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw ClusterException.of(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted: the API is stopping", e);
+        }
+    }
+
+    /** The HTTP status of a failed command. Kubo uses 500 for all failures; a user's refusals keep their own status. */
+    public static int status(Caller caller, ClusterException failure) {
+        boolean refusesUser = failure.code() == ErrorCode.FORBIDDEN && !CallerPart.isOperator(caller);
+        return refusesUser || failure.code() == ErrorCode.UNAVAILABLE
+                ? failure.code().httpStatus()
+                : 500;
+    }
+}
