@@ -26,8 +26,8 @@
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>

@@ -343,7 +343,8 @@
   </feature>
   <feature name="pinion-access-keyring" description="Rotation of the cluster secret" version="${project.version}">
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-events</feature>
+    <feature>pinion-maintenance-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.access.keyring/${project.version}</bundle>
   </feature>
   <feature name="pinion-webhooks" description="Signed webhooks for pins and problems" version="${project.version}">

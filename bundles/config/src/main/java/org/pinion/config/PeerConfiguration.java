@@ -42,15 +42,17 @@ import org.pinion.config.live.ConfigLog;
 import org.pinion.config.live.FrameworkComponentWatch;
 import org.pinion.config.live.RunningConfig;
 import org.pinion.config.live.SectionPublisher;
+import org.pinion.config.live.ServiceFileSecrets;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
-import org.pinion.config.schema.ClusterSecretHex;
 import org.pinion.config.view.FollowerTemplateBuilder;
 import org.pinion.config.view.SchemaCatalog;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSecretStore;
+import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.FollowerTemplates;
 import org.pinion.spi.config.LiveConfig;
@@ -108,11 +110,11 @@ public final class PeerConfiguration {
             endProcess();
             return;
         }
-        byte[] secret = ClusterSecretHex.decode(loaded.values("cluster").text("secret"));
-        if (secret.length == 0) {
+        ClusterSecrets clusterSecrets = ServiceFileSecrets.of(loaded);
+        if (clusterSecrets.current().isEmpty()) {
             events.openNetwork();
         }
-        PeerSecrets secrets = new PeerSecrets(identity, secret);
+        PeerSecrets secrets = new PeerSecrets(identity, clusterSecrets);
         first.selection().store().ifPresent(store -> events.datastore(store.factory(), store.section()));
         SectionPublisher publisher = new SectionPublisher(admin, secrets, events);
         RunningConfig.Targets targets =
@@ -131,6 +133,8 @@ public final class PeerConfiguration {
                 SynchronousConfigurationListener.class, new ConfigAdminListener(started, publisher, events), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
+        registrations.add(
+                context.registerService(ClusterSecretStore.class, new ServiceFileSecrets(started, secrets), null));
         FollowerTemplates templates = () -> parts.of(Peers.class)
                 .call(peers -> new FollowerTemplateBuilder(started.current(), invitedPeers()).create(peers));
         registrations.add(context.registerService(FollowerTemplates.class, templates, null));

@@ -37,6 +37,7 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
 import org.pinion.libp2p.api.NetworkFigure;
 import org.pinion.libp2p.api.NetworkHistogram;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.Peerstore;
 import org.pinion.libp2p.api.Reachability;
 import org.pinion.libp2p.api.Registration;
@@ -210,6 +211,11 @@ public final class RoutedHost implements Host {
     @Override
     public Optional<GuestAccess> guests() {
         return host.guests();
+    }
+
+    @Override
+    public void useSecrets(NetworkSecret primary, List<NetworkSecret> alsoAccepted) {
+        host.useSecrets(primary, alsoAccepted);
     }
 
     @Override

@@ -119,6 +119,7 @@ final class RunningHost {
         Host host = host(dependencies, settings);
         PubSub pubsub;
         try {
+            acceptOtherSecrets(host, dependencies.secrets);
             pubsub = dependencies.pubsubs.open(host, pubsubSettings(settings));
         } catch (RuntimeException e) {
             host.close();
@@ -155,6 +156,14 @@ final class RunningHost {
     void configureNatTraversal(@Nullable ClusterConfig config) {
         host.relay(config != null && config.relays());
         host.mapPorts(config != null && config.mapsPorts());
+    }
+
+    private static void acceptOtherSecrets(Host host, Secrets secrets) {
+        List<NetworkSecret> others =
+                secrets.otherClusterSecrets().stream().map(NetworkSecret::of).toList();
+        if (!others.isEmpty()) {
+            secrets.clusterSecret().ifPresent(secret -> host.useSecrets(NetworkSecret.of(secret), others));
+        }
     }
 
     private static Host host(Dependencies dependencies, ClusterSettings settings) {

@@ -13,12 +13,15 @@
  */
 package org.pinion.config.identity;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.ClusterSecretHex;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.Secrets;
 
 /**
@@ -27,12 +30,17 @@ import org.pinion.spi.config.Secrets;
  */
 public final class PeerSecrets implements Secrets {
     private final IdentityFile identity;
-    private final byte[] clusterSecret;
+    private volatile ClusterSecrets cluster;
     private final Map<String, Map<String, String>> byPid = new ConcurrentHashMap<>();
 
-    public PeerSecrets(IdentityFile identity, byte[] clusterSecret) {
+    public PeerSecrets(IdentityFile identity, ClusterSecrets cluster) {
         this.identity = identity;
-        this.clusterSecret = clusterSecret.clone();
+        this.cluster = cluster;
+    }
+
+    /** Replaces the cluster secrets, which must be valid. */
+    public void rotate(ClusterSecrets rotated) {
+        cluster = rotated;
     }
 
     /** Stores a section's secrets and returns true if they changed. */
@@ -54,7 +62,12 @@ public final class PeerSecrets implements Secrets {
 
     @Override
     public Optional<byte[]> clusterSecret() {
-        return clusterSecret.length == 0 ? Optional.empty() : Optional.of(clusterSecret.clone());
+        return Optional.of(ClusterSecretHex.decode(cluster.current())).filter(secret -> secret.length > 0);
+    }
+
+    @Override
+    public List<byte[]> otherClusterSecrets() {
+        return cluster.others().stream().map(ClusterSecretHex::decode).toList();
     }
 
     @Override

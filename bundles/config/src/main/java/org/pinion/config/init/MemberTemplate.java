@@ -118,7 +118,7 @@ public record MemberTemplate(
 
     /** Whether the cluster's value takes precedence over the new peer's environment. */
     static boolean mustAgree(Section section, SettingKey key) {
-        return key.shared() || (section.equals(Schema.CLUSTER) && key.path().equals("secret"));
+        return key.shared() || (section.equals(Schema.CLUSTER) && key.path().endsWith("secret"));
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -309,17 +310,7 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     @Override
     public synchronized Path save() throws IOException {
         Path path = folder.resolve(ServiceFile.FILE);
-        if (flags.follow()) {
-            throw invalid(FollowerConfig.saveRefusal(folder, running.loaded().origin()));
-        }
-        ServiceFile.Raw raw = readFile(path);
-        if (!raw.origin().equals(path.toString())) {
-            throw invalid(path + ": the configuration is fetched from " + raw.origin() + "; change it there");
-        }
-        if (!raw.json().equals(file)) {
-            throw invalid(path + " was changed since it was read: run cluster:config-reload first, which keeps the"
-                    + " unsaved changes");
-        }
+        requireSavable(path);
         String text = JsonTree.pretty(running.document().json(), 2);
         // Parsed again, because a default and the same number read from a file may differ in class.
         Map<String, @Nullable Object> written = JsonTree.parseObject(text);
@@ -331,6 +322,55 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
             log.saved(path, copy);
         }
         return path;
+    }
+
+    private void requireSavable(Path path) throws IOException {
+        if (flags.follow()) {
+            throw invalid(FollowerConfig.saveRefusal(folder, running.loaded().origin()));
+        }
+        ServiceFile.Raw raw = readFile(path);
+        if (!raw.origin().equals(path.toString())) {
+            throw invalid(path + ": the configuration is fetched from " + raw.origin() + "; change it there");
+        }
+        if (!raw.json().equals(file)) {
+            throw invalid(path + " was changed since it was read: run cluster:config-reload first, which keeps the"
+                    + " unsaved changes");
+        }
+    }
+
+    /** Why service.json cannot be written now; empty if it can. */
+    synchronized Optional<String> saveObstacle() {
+        Path path = folder.resolve(ServiceFile.FILE);
+        try {
+            requireSavable(path);
+            return Files.isWritable(path.toRealPath().getParent())
+                    ? Optional.empty()
+                    : Optional.of("the folder of " + path + " is read-only");
+        } catch (IOException | ClusterException e) {
+            return Optional.of(LoadedConfig.text(e));
+        }
+    }
+
+    /**
+     * Writes text keys of the section {@code cluster} that the caller applies itself, although they otherwise need a restart. An
+     * empty value removes its key. Other unsaved changes stay unsaved.
+     */
+    synchronized void saveAsApplied(Map<String, String> values) throws IOException {
+        Path path = folder.resolve(ServiceFile.FILE);
+        requireSavable(path);
+        String label = Schema.CLUSTER.label();
+        ConfigDocument stored = ConfigDocument.copyOf(file);
+        ConfigDocument document = running.document().copy();
+        values.forEach((key, value) -> {
+            stored.set(label, key, value.isEmpty() ? null : value);
+            document.set(label, key, value.isEmpty() ? null : value);
+        });
+        ConfigRevision next = revisionOf(document);
+        requireValid(next);
+        PrivateFiles.writeAtomically(path.toRealPath(), JsonTree.pretty(stored.json(), 2));
+        file = stored.json();
+        values.forEach(next.loaded().values(label)::set);
+        running = next;
     }
 
     private ServiceFile.Raw readFile(Path path) throws IOException {

@@ -51,6 +51,7 @@ import org.pinion.config.schema.SchemaSource;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.ClusterSettings;
 
 class RunningConfigTest {
@@ -90,7 +91,7 @@ class RunningConfigTest {
     private RunningConfig start(PeerDir peer, Map<String, String> environment, DaemonFlags flags) throws Exception {
         LoadedConfig loaded = LoadedConfig.of(peer.path(), environment);
         ConfigLog events = new ConfigLog();
-        secrets = new PeerSecrets(loaded.identity(), new byte[0]);
+        secrets = new PeerSecrets(loaded.identity(), new ClusterSecrets("", "", ""));
         ConfigRevision first = ConfigRevision.first(loaded, flags);
         assertThat(first.faults()).isEmpty();
         SectionPublisher publisher = new SectionPublisher(framework.admin(), secrets, events);

@@ -13,6 +13,7 @@
  */
 package org.pinion.spi.config;
 
+import java.util.List;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
@@ -29,6 +30,11 @@ public interface Secrets {
 
     /** The cluster's 32-byte secret; empty = an open network. A copy. */
     Optional<byte[]> clusterSecret();
+
+    /** The secrets that this peer also accepts while the cluster's secret is rotated. Copies. */
+    default List<byte[]> otherClusterSecrets() {
+        return List.of();
+    }
 
     /**
      * A secret key of a section as the text of its JSON value.

@@ -92,6 +92,16 @@ public interface Host extends Identity, Dialer, AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Changes the keys of the private network. The host dials with {@code primary}, and answers a dialer that has any of the keys.
+     * Open connections stay.
+     *
+     * @throws UnsupportedOperationException if this host is in no private network, or cannot change its keys
+     */
+    default void useSecrets(NetworkSecret primary, List<NetworkSecret> alsoAccepted) {
+        throw new UnsupportedOperationException("this libp2p host cannot change its network secret while it runs");
+    }
+
     /** Closes listeners, connections and threads; returns when they are gone. Must not be called on an event loop. */
     @Override
     void close();

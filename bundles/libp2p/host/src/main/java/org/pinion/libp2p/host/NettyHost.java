@@ -43,6 +43,7 @@ import org.pinion.libp2p.api.HostSettings;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkFigure;
 import org.pinion.libp2p.api.NetworkHistogram;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.Peerstore;
 import org.pinion.libp2p.api.Reachability;
 import org.pinion.libp2p.api.Registration;
@@ -56,6 +57,7 @@ import org.pinion.libp2p.host.identify.ObservedAddresses;
 import org.pinion.libp2p.host.multistream.TrafficCounter;
 import org.pinion.libp2p.host.peerstore.MemoryPeerstore;
 import org.pinion.libp2p.host.ping.PingService;
+import org.pinion.libp2p.host.pnet.Keyring;
 import org.pinion.libp2p.host.relay.RelayClient;
 import org.pinion.libp2p.host.relay.Reservations;
 import org.pinion.libp2p.host.swarm.Circuit;
@@ -89,6 +91,7 @@ final class NettyHost implements Host {
     private final Swarm swarm;
     private final Dials dials;
     private final Connector connector;
+    private final Keyring keyring;
     private final Upgrader upgrader;
     private final RelayClient relays;
     private final Reservations reservations;
@@ -112,6 +115,7 @@ final class NettyHost implements Host {
         this.group = new MultiThreadIoEventLoopGroup(LOOPS, threads, NioIoHandler.newFactory());
         this.resolver = new Resolver(threads);
         this.swarm = new Swarm(settings.limits(), group.next());
+        this.keyring = new Keyring(settings.secret());
         this.upgrader = new Upgrader(
                 new Upgrader.Settings(
                         settings.key(),
@@ -119,7 +123,8 @@ final class NettyHost implements Host {
                         settings.secureChannels(),
                         settings.limits().maxStreamsPerConnection(),
                         budget(settings.limits())),
-                new ConnectionEvents(new HostParts()));
+                new ConnectionEvents(new HostParts()),
+                keyring);
         this.dials = new Dials(
                 group,
                 upgrader,
@@ -166,7 +171,7 @@ final class NettyHost implements Host {
         Reaching.Parts parts = new Reaching.Parts(
                 this, settings, group, clock, resolver, handlers, peerstore, swarm, dials, observed, announced, autoNat,
                 identify, counts);
-        this.reaching = new Reaching(parts, reservations);
+        this.reaching = new Reaching(parts, reservations, keyring);
         this.figures = new HostFigures(parts, reservations, reaching::relayedBytes);
     }
 
@@ -178,6 +183,11 @@ final class NettyHost implements Host {
     @Override
     public Optional<GuestAccess> guests() {
         return Optional.of(new GuestConnections(group, upgrader, resolver, settings.dialTimeout()));
+    }
+
+    @Override
+    public void useSecrets(NetworkSecret primary, List<NetworkSecret> alsoAccepted) {
+        keyring.set(primary, alsoAccepted);
     }
 
     @Override

@@ -48,6 +48,7 @@ import org.pinion.libp2p.host.dcutr.HolePunching;
 import org.pinion.libp2p.host.identify.IdentifyService;
 import org.pinion.libp2p.host.identify.ObservedAddresses;
 import org.pinion.libp2p.host.peerstore.MemoryPeerstore;
+import org.pinion.libp2p.host.pnet.Keyring;
 import org.pinion.libp2p.host.portmap.Gateway;
 import org.pinion.libp2p.host.portmap.PortMapper;
 import org.pinion.libp2p.host.portmap.Transport;
@@ -112,11 +113,11 @@ final class Reaching implements HostListener, RelayFinder.Self, HolePunching.Net
     private final Map<Multiaddr, PortMapper> mappers = new LinkedHashMap<>();
 
     /** Serves the protocols, and hears of peers from now on. */
-    Reaching(Parts of, Reservations reservations) {
+    Reaching(Parts of, Reservations reservations, Keyring keyring) {
         this.of = of;
         HostSettings settings = of.settings;
-        dialBacks = new OtherIdentity(of.group, of.resolver, settings.secret(), settings.secureChannels());
-        addressDialBacks = new OtherIdentity(of.group, of.resolver, settings.secret(), settings.secureChannels());
+        dialBacks = new OtherIdentity(of.group, of.resolver, keyring, settings.secureChannels());
+        addressDialBacks = new OtherIdentity(of.group, of.resolver, keyring, settings.secureChannels());
         addressServer = new AddressServer(of.group, addressDialBacks, System::nanoTime);
         punching = new HolePunching(this, of.group, System::nanoTime);
         directWays = new DirectWays(

@@ -24,11 +24,11 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
-import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.host.autonat.AddressMessage.Answer;
 import org.pinion.libp2p.host.exchange.Exchange;
 import org.pinion.libp2p.host.identify.Proto;
+import org.pinion.libp2p.host.pnet.Keyring;
 import org.pinion.libp2p.host.swarm.Dials;
 import org.pinion.libp2p.host.swarm.MuxedConnection;
 import org.pinion.libp2p.host.swarm.Resolver;
@@ -44,17 +44,16 @@ public final class OtherIdentity implements AutoNatService.DialBack, AddressServ
 
     private final EventLoopGroup group;
     private final Resolver resolver;
-    private final @Nullable NetworkSecret secret;
+    private final Keyring keyring;
     private final List<SecureChannel> channels;
     private @Nullable Dials dials;
     private boolean closed;
 
     /** Dials in the same network as the host whose event loops these are. */
-    public OtherIdentity(
-            EventLoopGroup group, Resolver resolver, @Nullable NetworkSecret secret, List<SecureChannel> channels) {
+    public OtherIdentity(EventLoopGroup group, Resolver resolver, Keyring keyring, List<SecureChannel> channels) {
         this.group = group;
         this.resolver = resolver;
-        this.secret = secret;
+        this.keyring = keyring;
         this.channels = List.copyOf(channels);
     }
 
@@ -96,13 +95,13 @@ public final class OtherIdentity implements AutoNatService.DialBack, AddressServ
         if (dials == null && !closed) {
             Upgrader.Settings settings = new Upgrader.Settings(
                     PrivateKey.generate(KeyType.ED25519),
-                    secret,
+                    keyring.primary(),
                     channels,
                     MAX_STREAMS,
                     new ReceiveBudget(MAX_RECEIVED_BYTES));
             dials = new Dials(
                     group,
-                    new Upgrader(settings, new Upgrader.OutboundOnly()),
+                    new Upgrader(settings, new Upgrader.OutboundOnly(), keyring),
                     resolver,
                     new Dials.Limits(Duration.ofSeconds(AutoNatService.DIAL_SECONDS), MAX_DIALS));
         }

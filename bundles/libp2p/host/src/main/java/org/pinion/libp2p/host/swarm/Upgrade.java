@@ -39,6 +39,7 @@ import org.pinion.libp2p.host.multistream.ConnectionNegotiation;
 import org.pinion.libp2p.host.noise.NoiseHandshakeHandler;
 import org.pinion.libp2p.host.pnet.GreetingSkipper;
 import org.pinion.libp2p.host.pnet.GuestKeyDetector;
+import org.pinion.libp2p.host.pnet.KeySelector;
 import org.pinion.libp2p.host.pnet.PnetHandler;
 import org.pinion.libp2p.host.secure.SecureOutcome;
 import org.pinion.libp2p.host.secure.SecureSettings;
@@ -55,7 +56,7 @@ final class Upgrade {
     private final Optional<PeerId> expected;
     private final List<SecureChannel> secureChannels;
     private final CompletableFuture<MuxedConnection> result = new CompletableFuture<>();
-    // Both are replaced when the dialer turns out to be a guest.
+    // The settings get the dialer's key, and the events are replaced when the dialer turns out to be a guest.
     private Upgrader.Settings settings;
     private Upgrader.Events events;
 
@@ -69,7 +70,7 @@ final class Upgrade {
 
     Upgrade(Upgrader.Shared shared, Optional<PeerId> expected, boolean noiseFirst) {
         this.shared = shared;
-        this.settings = shared.settings();
+        this.settings = shared.settings().withSecret(shared.keyring().primary());
         this.events = shared.events();
         this.expected = expected;
         this.secureChannels = noiseFirst
@@ -140,6 +141,18 @@ final class Upgrade {
     }
 
     private void addSecurity(ChannelPipeline pipeline) {
+        List<NetworkSecret> accepted = shared.keyring().accepted();
+        if (expected.isEmpty() && accepted.size() > 1) {
+            pipeline.addBefore(GUARD, "keys", new KeySelector(accepted, key -> {
+                settings = settings.withSecret(key);
+                addGreeting(pipeline);
+            }));
+        } else {
+            addGreeting(pipeline);
+        }
+    }
+
+    private void addGreeting(ChannelPipeline pipeline) {
         Set<NetworkSecret> guestKeys = shared.guestKeys().keys();
         if (shared.dialsAsGuest()) {
             Runnable refused = () -> fail(new NetworkException(Reason.SECRET_DIFFERS, "the guest key was refused"));
@@ -269,6 +282,10 @@ final class Upgrade {
         if (result.isDone()) {
             return;
         }
+        if (keyWasWithdrawn()) {
+            fail(secretDiffers(null));
+            return;
+        }
         cancelTimer();
         Channel socket = ctx.channel();
         MuxerEvents reports = new MuxerEvents(events);
@@ -291,6 +308,13 @@ final class Upgrade {
             connection.close(MuxedConnection.RESOURCE_LIMIT, "refused, there are too many connections");
             fail(new NetworkException(Reason.LIMIT, "there are too many connections"));
         }
+    }
+
+    /** A handshake that is held open must not outlast the removal of its key. */
+    private boolean keyWasWithdrawn() {
+        NetworkSecret key = settings.secret();
+        boolean isGuest = !events.equals(shared.events());
+        return key != null && !isGuest && !shared.keyring().accepted().contains(key);
     }
 
     private Multiaddr address(SocketAddress socket) {

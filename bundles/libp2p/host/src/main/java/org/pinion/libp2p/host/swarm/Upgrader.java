@@ -31,6 +31,7 @@ import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.mux.RawStream;
+import org.pinion.libp2p.host.pnet.Keyring;
 import org.pinion.libp2p.host.tls.TlsSecurity;
 import org.pinion.libp2p.host.yamux.ReceiveBudget;
 
@@ -69,6 +70,10 @@ public final class Upgrader {
         public Settings {
             secureChannels = List.copyOf(secureChannels);
         }
+
+        Settings withSecret(@Nullable NetworkSecret other) {
+            return new Settings(key, other, secureChannels, maxInboundStreams, budget);
+        }
     }
 
     /** What all set-ups of a host share. */
@@ -77,6 +82,7 @@ public final class Upgrader {
             Events events,
             SecureRandom random,
             TlsSecurity tls,
+            Keyring keyring,
             GuestKeys guestKeys,
             boolean dialsAsGuest) {}
 
@@ -106,13 +112,24 @@ public final class Upgrader {
     private volatile @Nullable QuicConnections quic;
 
     public Upgrader(Settings settings, Events events) {
-        this(settings, events, false);
+        this(settings, events, new Keyring(settings.secret()));
     }
 
-    private Upgrader(Settings settings, Events events, boolean dialsAsGuest) {
+    /** An upgrader whose network keys follow {@code keyring}. */
+    public Upgrader(Settings settings, Events events, Keyring keyring) {
+        this(settings, events, keyring, false);
+    }
+
+    private Upgrader(Settings settings, Events events, Keyring keyring, boolean dialsAsGuest) {
         SecureRandom random = new SecureRandom();
         this.shared = new Shared(
-                settings, events, random, new TlsSecurity(settings.key(), random), new GuestKeys(), dialsAsGuest);
+                settings,
+                events,
+                random,
+                new TlsSecurity(settings.key(), random),
+                keyring,
+                new GuestKeys(),
+                dialsAsGuest);
     }
 
     /** The guest keys that inbound connections may use. */
@@ -122,7 +139,7 @@ public final class Upgrader {
 
     /** An upgrader with the same identity that dials as a guest. */
     Upgrader asGuest(NetworkSecret key) {
-        return new Upgrader(GuestKeys.settings(shared.settings(), key), new OutboundOnly(), true);
+        return new Upgrader(GuestKeys.settings(shared.settings(), key), new OutboundOnly(), new Keyring(key), true);
     }
 
     /**

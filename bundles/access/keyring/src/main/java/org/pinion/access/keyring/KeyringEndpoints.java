@@ -1,0 +1,167 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.keyring;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.config.ClusterSecretStore;
+import org.pinion.spi.config.ClusterSecrets;
+import org.pinion.spi.config.Secrets;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.query.QueryHandler;
+
+/** Declares and serves the commands that rotate the cluster secret. They are for administrators, and none shows a secret. */
+@Component(name = "org.pinion.access.keyring", service = EndpointProvider.class, immediate = true)
+public final class KeyringEndpoints implements EndpointProvider {
+    private static final String TAG = "Cluster secret";
+    private static final Parameter EXCLUDE = Parameter.query(
+            "exclude", ApiSchema.arrayOf(ApiSchema.STRING), "A peer to leave out, by name or ID; it keeps its secret");
+    private static final ApiSchema FINGERPRINTS = ApiSchema.OBJECT
+            .field("peer", ApiSchema.STRING)
+            .field("peername", ApiSchema.STRING)
+            .field("current", ApiSchema.STRING)
+            .field("next", ApiSchema.STRING)
+            .field("previous", ApiSchema.STRING)
+            .field("note", ApiSchema.STRING.describedAs("Why the peer cannot take part in a rotation"));
+
+    private final PeerId self;
+    private final ClusterSecretStore store;
+    private final Parts parts;
+    private final Part<PeerNames> names;
+    private final Part<PeerQueries> queries;
+    private final Part<TrustPolicy> trust;
+    private final ServiceRegistration<QueryHandler> handler;
+
+    /** Begins to answer the steps that other peers coordinate. */
+    @Activate
+    public KeyringEndpoints(
+            BundleContext context,
+            @Reference Secrets secrets,
+            @Reference ClusterSecretStore store,
+            @Reference EventLog events) {
+        self = secrets.peerId();
+        this.store = store;
+        parts = new Parts(context);
+        names = parts.of(PeerNames.class);
+        queries = parts.of(PeerQueries.class);
+        trust = parts.of(TrustPolicy.class);
+        LocalKeyring local = new LocalKeyring(store, parts.of(Host.class, "(pinion.host=cluster)"), events::publish);
+        handler = context.registerService(QueryHandler.class, local, null);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("SecretList", "/secret", "Shows the fingerprints of the cluster secrets on each peer")
+                        .tag(TAG)
+                        .response(Payload.lines(FINGERPRINTS.named("SecretFingerprints")))
+                        .command(EndpointCommand.of("secret ls")
+                                .column("PEER", "peername")
+                                .column("CURRENT", "current")
+                                .column("NEXT", "next")
+                                .column("PREVIOUS", "previous")
+                                .column("NOTE", "note"))
+                        .json(call -> rotation(List.of()).status().stream()
+                                .map(this::row)
+                                .toList()),
+                step(
+                        "SecretAdd",
+                        "add",
+                        "Generates a new cluster secret, which all peers then also accept",
+                        Rotation::add),
+                step(
+                        "SecretSwitch",
+                        "switch",
+                        "Makes all peers dial with the new cluster secret",
+                        Rotation::switchOver),
+                step(
+                        "SecretRemove",
+                        "remove",
+                        "Makes all peers accept only the secret that they dial with",
+                        Rotation::remove));
+    }
+
+    private Endpoint step(
+            String name, String word, String summary, BiFunction<Rotation, ClusterSecrets, String> action) {
+        return Endpoint.post(name, "/secret/" + word, summary)
+                .tag(TAG)
+                .parameters(EXCLUDE)
+                .response(Payload.json(ApiSchema.OBJECT.field("message", ApiSchema.STRING)))
+                .command(EndpointCommand.of("secret " + word).shownAs("{message}"))
+                .json(call -> Map.of("message", run(call.texts(EXCLUDE.name()), action)));
+    }
+
+    private synchronized String run(List<String> excluded, BiFunction<Rotation, ClusterSecrets, String> action) {
+        return action.apply(rotation(excluded), store.read());
+    }
+
+    /** Followers and untrusted peers never take part, because a rotation is how they are shut out. */
+    private Rotation rotation(List<String> excluded) {
+        PeerNames members = names.get();
+        Set<PeerId> leftOut = new HashSet<>();
+        excluded.forEach(peer -> leftOut.add(members.resolve(peer)));
+        if (leftOut.contains(self)) {
+            throw new IllegalArgumentException("this peer cannot exclude itself; run the command at another peer");
+        }
+        members.live().stream().filter(member -> !member.writes()).forEach(member -> leftOut.add(member.peer()));
+        TrustPolicy policy = trust.get();
+        List<PeerId> participants = members.members().stream()
+                .filter(peer -> peer.equals(self) || (policy.isTrusted(peer) && !leftOut.contains(peer)))
+                .toList();
+        return new Rotation(self, participants, members, queries.get());
+    }
+
+    private Map<String, Object> row(Rotation.Answer answer) {
+        KeyringState state = Objects.requireNonNullElse(answer.state(), new KeyringState("", "", "", answer.failure()));
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("peer", answer.peer().toString());
+        row.put("peername", names.get().name(answer.peer()));
+        row.put("current", state.current());
+        row.put("next", state.next());
+        row.put("previous", state.previous());
+        row.put("note", state.obstacle());
+        return row;
+    }
+
+    /** Stops answering other peers. The host keeps its secrets. */
+    @Deactivate
+    public void close() {
+        handler.unregister();
+        parts.close();
+    }
+}

@@ -1,0 +1,61 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.keyring;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.spi.config.ClusterSecrets;
+
+/**
+ * What a peer reports about its cluster secrets. It holds fingerprints, which are empty for a secret that is not set.
+ *
+ * @param obstacle why the peer cannot store another secret; empty if it can
+ */
+record KeyringState(String current, String next, String previous, String obstacle) {
+    private static final int FINGERPRINT_BYTES = 6;
+
+    static KeyringState of(ClusterSecrets secrets, String obstacle) {
+        return new KeyringState(
+                fingerprint(secrets.current()), fingerprint(secrets.next()), fingerprint(secrets.previous()), obstacle);
+    }
+
+    static KeyringState parse(Map<String, Object> document) {
+        return new KeyringState(
+                Documents.text(document, "current"),
+                Documents.text(document, "next"),
+                Documents.text(document, "previous"),
+                Documents.text(document, "obstacle"));
+    }
+
+    /** The start of the SHA-256 digest of the secret's hex digits, which an operator can compute with {@code sha256sum}. */
+    static String fingerprint(String secret) {
+        if (secret.isEmpty()) {
+            return "";
+        }
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.US_ASCII));
+            return HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+
+    Map<String, Object> document() {
+        return Map.of("current", current, "next", next, "previous", previous, "obstacle", obstacle);
+    }
+}
