@@ -145,6 +145,7 @@ public final class ContentApi implements EndpointProvider, QueryHandler {
         return Endpoint.get(name, "/content/" + segment, summary)
                 .tag("content")
                 .permission(Permission.READ)
+                .callerScoped()
                 .parameters(
                         Parameter.query(
                                         ContentRead.PATH,

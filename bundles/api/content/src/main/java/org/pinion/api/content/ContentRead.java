@@ -62,7 +62,8 @@ final class ContentRead implements AutoCloseable {
     static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
         ContentServices services = downloads.services();
         Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
-        ContentTarget target = ContentTarget.parse(exchange.request().parameter(PATH), services.pins());
+        ContentTarget target = ContentTarget.parse(
+                exchange.request().parameter(PATH), () -> services.pins().get(exchange.caller()));
         RequestDeadline deadline =
                 RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
         BlockFetcher fetcher = new BlockFetcher(new ClusterBlocks(downloads, timeout), deadline);

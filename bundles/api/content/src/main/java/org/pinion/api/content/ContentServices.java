@@ -14,6 +14,7 @@
 package org.pinion.api.content;
 
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.Peers;
@@ -43,7 +44,7 @@ record ContentServices(
         Part<PeerQueries> queries,
         Part<PeerNames> names,
         Part<Peers> peers,
-        Part<PinIndexes> pins) {
+        CallerPart<PinIndexes> pins) {
     static ContentServices of(PeerId self, Executors executors, Parts parts) {
         return new ContentServices(
                 self,
@@ -55,7 +56,7 @@ record ContentServices(
                 parts.of(PeerQueries.class),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),
-                parts.of(PinIndexes.class));
+                new CallerPart<>(parts, PinIndexes.class));
     }
 
     /** An intact block that this peer's IPFS node has stored, or null. Blocks, but never asks the network. */

@@ -17,6 +17,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -24,7 +25,6 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinIndexes;
 
 /**
@@ -45,7 +45,7 @@ record ContentTarget(Cid root, List<String> names, String pinName) {
      *
      * @throws ClusterException {@code BAD_REQUEST} if it is malformed or ambiguous, {@code NOT_FOUND} if no pin has the name
      */
-    static ContentTarget parse(String text, Part<PinIndexes> pins) {
+    static ContentTarget parse(String text, Supplier<PinIndexes> pins) {
         if (text.isEmpty()) {
             throw refused("the path is empty; give a CID, an /ipfs/ path or the name of a pin");
         }

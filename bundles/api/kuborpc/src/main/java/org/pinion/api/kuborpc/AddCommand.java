@@ -240,6 +240,7 @@ final class AddCommand {
         private void root(DagRoot root) throws IOException {
             flush();
             Cid cid = root.cid();
+            call.exchange().auditTarget(cid.toString());
             if (options.pin() && keep != null) {
                 PinOptions named = PinOptions.builder().name(options.pinName()).build();
                 EmbeddedNode.await(node.connector().pin(Pin.of(cid, named)), call.deadline());

@@ -40,6 +40,10 @@ final class CommandRequirements {
             "files/ls",
             "files/read",
             "name/resolve",
+            "name/get",
+            "name/inspect",
+            "routing/findprovs",
+            "routing/findpeer",
             "routing/get",
             "dns");
 
@@ -51,9 +55,7 @@ final class CommandRequirements {
 
     /** The commands that callers below administrators may use to write are those of {@link UserCommands}. */
     static Requirement of(String command, Exchange.Request request) {
-        // The IPFS proxy reads the import settings with its client's credentials.
-        boolean readsImportSettings = request.rawTarget().equals("/api/v0/config?arg=Import");
-        if (PUBLIC_READS.contains(command) || readsImportSettings) {
+        if (PUBLIC_READS.contains(command)) {
             return Requirement.scoped(Permission.READ);
         }
         if (STATISTICS.contains(command)) {

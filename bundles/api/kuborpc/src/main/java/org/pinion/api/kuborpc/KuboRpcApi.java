@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,10 +33,12 @@ import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboApiException;
+import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -45,6 +48,7 @@ import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Parts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +67,7 @@ public final class KuboRpcApi implements HttpApi {
     static final String PID = "org.pinion.api.kuborpc";
 
     private static final Logger LOG = LoggerFactory.getLogger(PID);
+    private static final String PREFIX = "/api/v0/";
     private static final List<String> EXPOSED = List.of("X-Stream-Output", "X-Chunked-Output", "X-Content-Length");
     private static final int MAX_RUNNING = 64;
     private static final int MAX_WAITING = 256;
@@ -75,6 +80,8 @@ public final class KuboRpcApi implements HttpApi {
     private final AccessSettings authentication;
     private final Executors executors;
     private final EmbeddedNode node;
+    private final Parts parts;
+    private final UserCommands userCommands;
     private final Workers workers;
     private final Map<String, Command> commands = new TreeMap<>();
 
@@ -91,6 +98,8 @@ public final class KuboRpcApi implements HttpApi {
         String profile = profile(section);
         this.executors = executors;
         node = new EmbeddedNode(context);
+        parts = new Parts(context);
+        userCommands = new UserCommands(parts, executors, profile);
         workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
         Map<String, Command> available = new TreeMap<>();
         Stream.of(
@@ -115,6 +124,7 @@ public final class KuboRpcApi implements HttpApi {
     @Deactivate
     void close() {
         node.close();
+        parts.close();
         workers.close();
     }
 
@@ -134,7 +144,7 @@ public final class KuboRpcApi implements HttpApi {
         HttpSettings.Cors cors = new HttpSettings.Cors(
                 Access.origins(read),
                 List.of("POST"),
-                List.of("Content-Type", "X-Requested-With", "Range", "User-Agent"),
+                List.of("Authorization", "Content-Type", "X-Requested-With", "Range", "User-Agent"),
                 EXPOSED,
                 read.cors().allowCredentials(),
                 read.cors().maxAge());
@@ -191,35 +201,50 @@ public final class KuboRpcApi implements HttpApi {
         }
     }
 
+    @Override
+    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
+        Invocation invocation = find(request);
+        return invocation == null ? Requirement.ADMIN : CommandRequirements.of(invocation.command.name(), request);
+    }
+
+    /** @param segment the argument that was given as the last segment of the path; null if there is none */
+    private record Invocation(Command command, @Nullable String segment) {}
+
+    /** The command of a request, for both its authorization and its execution; null if there is none. */
+    private @Nullable Invocation find(Exchange.Request request) {
+        String name = request.path().startsWith(PREFIX) ? request.path().substring(PREFIX.length()) : "";
+        Command command = commands.get(name);
+        if (command != null) {
+            return new Invocation(command, null);
+        }
+        int slash = name.lastIndexOf('/');
+        Command above = slash < 0 || slash == name.length() - 1 ? null : commands.get(name.substring(0, slash));
+        return above == null ? null : new Invocation(above, name.substring(slash + 1));
+    }
+
     private CompletionStage<Void> run(Exchange exchange) throws IOException {
-        String path = exchange.request().variable("command");
-        String name = path.startsWith("api/v0/") ? path.substring("api/v0/".length()) : "";
-        if (name.isEmpty()) {
+        String path = exchange.request().path();
+        if (!path.startsWith(PREFIX) || path.equals(PREFIX)) {
             Exchanges.sendText(exchange, 404, "404 page not found");
         } else if (access.refuses(exchange)) {
             LOG.debug("refused {} {}", exchange.request().method(), path);
         } else {
-            Command command = commands.get(name);
-            if (command != null) {
-                return start(exchange, command, List.of());
-            }
-            int slash = name.lastIndexOf('/');
-            Command above = slash < 0 ? null : commands.get(name.substring(0, slash));
-            if (above != null && slash < name.length() - 1) {
-                return start(exchange, above, List.of(name.substring(slash + 1)));
+            Invocation invocation = find(exchange.request());
+            if (invocation != null) {
+                return Exchanges.submit(workers, BUSY, () -> answer(exchange, invocation.command, invocation.segment));
             }
             Exchanges.sendText(exchange, 404, "404 page not found");
         }
         return CompletableFuture.completedFuture(null);
     }
 
-    private CompletionStage<Void> start(Exchange exchange, Command command, List<String> given) {
-        return Exchanges.submit(workers, BUSY, () -> answer(exchange, command, given));
-    }
-
-    private void answer(Exchange exchange, Command command, List<String> given) throws IOException {
+    private void answer(Exchange exchange, Command command, @Nullable String segment) throws IOException {
         try {
-            command.handler().run(new KuboCall(exchange, command.name(), given, executors));
+            KuboCall call =
+                    new KuboCall(exchange, command.name(), segment == null ? List.of() : List.of(segment), executors);
+            if (!userCommands.run(call, command.name(), segment)) {
+                command.handler().run(call);
+            }
         } catch (UsageException e) {
             if (exchange.isCommitted()) {
                 Reply.error(exchange, 400, String.valueOf(e.getMessage()));
@@ -230,9 +255,9 @@ public final class KuboRpcApi implements HttpApi {
         } catch (ClientGoneException e) {
             throw e.toClusterException();
         } catch (ClusterException e) {
-            int status = e.code() == ErrorCode.NOT_SUPPORTED || e.code() == ErrorCode.UNAVAILABLE
+            int status = e.code() == ErrorCode.NOT_SUPPORTED
                     ? e.code().httpStatus()
-                    : 500;
+                    : KuboReplies.status(exchange.caller(), e);
             failed(exchange, command, status, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -37,7 +37,7 @@ final class UserCommands {
     /** @param profile the node's import profile; empty for none */
     UserCommands(Parts parts, Executors executors, String profile) {
         Map<String, String> defaults = profile.isEmpty() ? Map.of() : Map.of("profile", profile);
-        this.adding = new ClusterAddCommand(parts, executors.clock(), request -> defaults, path -> {
+        this.adding = new ClusterAddCommand(parts, executors.clock(), exchange -> defaults, (exchange, path) -> {
             throw UnsupportedCommands.files("add with to-files");
         });
         this.pins = new ClusterPinCommands(parts);
@@ -66,8 +66,6 @@ final class UserCommands {
         if (handler == null) {
             return false;
         }
-        // The command reads its body itself, and a second reader of the socket would compete with it.
-        call.deadline().stopWatching();
         KuboReplies.await(handler.handle(exchange.header("Content-Type", "application/json")));
         return true;
     }
