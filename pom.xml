@@ -96,6 +96,10 @@
     <module>bundles/api/kuborpc</module>
     <module>bundles/api/gateway</module>
     <module>bundles/api/content</module>
+    <module>bundles/names/resolver</module>
+    <module>bundles/names/publisher</module>
+    <module>bundles/denylist</module>
+    <module>bundles/acme</module>
     <module>bundles/api/ipfsproxy</module>
     <module>bundles/observations/metrics</module>
     <module>bundles/observations/tracing</module>
@@ -136,12 +140,14 @@
     <pinion.test.reporting>junit.platform.reporting.open.xml.enabled = false</pinion.test.reporting>
     <pinion.errorprone>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsGetClass:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finalize:ERROR</pinion.errorprone>
 
+    <acme4j.version>3.5.1</acme4j.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
     <bnd.version>7.3.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <cyclonedx.version>11.0.1</cyclonedx.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <errorprone.version>2.42.0</errorprone.version>
     <h2.version>2.4.240</h2.version>
     <jackson.version>2.22.4</jackson.version>
@@ -166,6 +172,7 @@
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <selenium.version>4.53.0</selenium.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
 
@@ -493,6 +500,26 @@
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.names.resolver</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.names.publisher</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.denylist</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.acme</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
         <artifactId>org.pinion.api.ipfsproxy</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -588,6 +615,21 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
       </dependency>
       <dependency>
         <groupId>de.siegmar</groupId>

@@ -36,6 +36,12 @@
   <feature name="pinion-bucket4j" description="Bucket4j, which limits the rate of failed logins" version="${bucket4j.version}">
     <bundle start-level="40" dependency="true">mvn:com.bucket4j/bucket4j_jdk17-core/${bucket4j.version}</bundle>
   </feature>
+  <feature name="pinion-dnsjava" description="dnsjava, which looks up DNSLink records with their TTL" version="${dnsjava.version}">
+    <bundle start-level="40" dependency="true">mvn:dnsjava/dnsjava/${dnsjava.version}</bundle>
+  </feature>
+  <feature name="pinion-snakeyaml" description="SnakeYAML Engine, which reads the header of a denylist" version="${snakeyaml.version}">
+    <bundle start-level="40" dependency="true">mvn:org.snakeyaml/snakeyaml-engine/${snakeyaml.version}</bundle>
+  </feature>
   <feature name="pinion-libp2p-boringssl" description="BoringSSL for libp2p TLS connections on Linux" version="${project.version}">
     <bundle start-level="40">mvn:org.pinion/org.pinion.libp2p.boringssl/${project.version}</bundle>
   </feature>
@@ -354,6 +360,30 @@
     <feature>pinion-maintenance-common</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
   </feature>
+  <feature name="pinion-names-resolver" description="Resolution of IPNS names and DNSLink" version="${project.version}">
+    <feature>pinion-exec</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-dnsjava</feature>
+    <bundle start-level="70">mvn:org.pinion/org.pinion.names.resolver/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-names-publisher" description="The names that the cluster publishes and follows" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-events</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.names.publisher/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-denylist" description="Denylists of content that the peer refuses" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-snakeyaml</feature>
+    <bundle start-level="70">mvn:org.pinion/org.pinion.denylist/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-acme" description="Certificates from an ACME server" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <feature>pinion-jackson</feature>
+    <feature>pinion-bouncycastle-pkix</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.acme/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>
     <feature>pinion-cluster</feature>
@@ -521,5 +551,9 @@
     <feature>pinion-access-audit</feature>
     <feature>pinion-access-keyring</feature>
     <feature>pinion-webhooks</feature>
+    <feature>pinion-names-resolver</feature>
+    <feature>pinion-names-publisher</feature>
+    <feature>pinion-denylist</feature>
+    <feature>pinion-acme</feature>
   </feature>
 </features>
