@@ -43,6 +43,15 @@ public abstract sealed class PrivateKey permits Ed25519.Private, Secp256k1.Priva
     }
 
     /**
+     * Generates an RSA key of a given size.
+     *
+     * @throws IllegalArgumentException unless {@code bits} is 2048 to 8192
+     */
+    public static PrivateKey generateRsa(int bits) {
+        return Rsa.generate(bits);
+    }
+
+    /**
      * Reads the libp2p protobuf of a private key.
      *
      * @throws IllegalArgumentException if it is malformed or of an unknown type

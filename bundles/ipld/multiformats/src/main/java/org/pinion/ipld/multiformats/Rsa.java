@@ -45,12 +45,15 @@ final class Rsa {
     }
 
     private static PublicKey publicKey(RSAPublicKey key, byte[] pkix) {
-        int bits = key.getModulus().bitLength();
+        checkSize(key.getModulus().bitLength());
+        return new JdkKeys.Public(KeyType.RSA, pkix, key, SIGNATURE);
+    }
+
+    private static void checkSize(int bits) {
         if (bits < MIN_BITS || bits > MAX_BITS) {
             throw new IllegalArgumentException(
                     "RSA key has " + bits + " bits, allowed are " + MIN_BITS + " to " + MAX_BITS);
         }
-        return new JdkKeys.Public(KeyType.RSA, pkix, key, SIGNATURE);
     }
 
     static PrivateKey privateKey(byte[] pkcs1) {
@@ -97,9 +100,14 @@ final class Rsa {
     }
 
     static PrivateKey generate() {
+        return generate(MIN_BITS);
+    }
+
+    static PrivateKey generate(int bits) {
+        checkSize(bits);
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(MIN_BITS);
+            generator.initialize(bits);
             KeyPair pair = generator.generateKeyPair();
             RSAPrivateCrtKey key = (RSAPrivateCrtKey) pair.getPrivate();
             byte[] pkcs1 = new RSAPrivateKey(

@@ -14,8 +14,11 @@
 package org.pinion.ipld.dag.ipns;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * The unverified protobuf of an IPNS record. An absent field is empty or zero, and unknown fields are skipped.
@@ -39,8 +42,6 @@ final class IpnsEntry {
     byte[] signatureV2 = {};
     byte[] data = {};
 
-    private IpnsEntry() {}
-
     /** Throws {@link IllegalArgumentException} if the bytes are not a protobuf. */
     static IpnsEntry parse(byte[] bytes) {
         IpnsEntry entry = new IpnsEntry();
@@ -53,6 +54,31 @@ final class IpnsEntry {
             throw new IllegalArgumentException("the protobuf is malformed: " + e.getMessage(), e);
         }
         return entry;
+    }
+
+    /** Writes the legacy fields only if there is a legacy signature. */
+    byte[] serialize() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            if (signatureV1.length > 0) {
+                out.writeByteArray(1, value);
+                out.writeByteArray(2, signatureV1);
+                out.writeUInt64(3, validityType);
+                out.writeByteArray(4, validity);
+                out.writeUInt64(5, sequence);
+                out.writeUInt64(6, ttlNanos);
+            }
+            if (publicKey.length > 0) {
+                out.writeByteArray(7, publicKey);
+            }
+            out.writeByteArray(8, signatureV2);
+            out.writeByteArray(9, data);
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
     }
 
     private void readField(int tag, CodedInputStream in) throws IOException {

@@ -24,7 +24,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.ipld.multiformats.PublicKey;
 
 /**
@@ -36,6 +39,15 @@ public final class IpnsRecord {
     /** The maximum size of a serialized record. */
     public static final int MAX_BYTES = 10 * 1024;
 
+    /** The media type of a serialized record. */
+    public static final String MEDIA_TYPE = "application/vnd.ipfs.ipns-record";
+
+    /** Kubo's default for how long a new record is valid. */
+    public static final Duration DEFAULT_LIFETIME = Duration.ofHours(48);
+
+    /** Kubo's default for how long a resolver may cache a new record. */
+    public static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
+
     /** Orders the records of one name so that the best is the greatest: by sequence, then validity, then bytes. */
     public static final Comparator<IpnsRecord> PRECEDENCE = Comparator.<IpnsRecord, Long>comparing(
                     IpnsRecord::sequence, Long::compareUnsigned)
@@ -43,19 +55,22 @@ public final class IpnsRecord {
             .thenComparing(record -> record.bytes, Arrays::compareUnsigned);
 
     private static final byte[] SIGNATURE_PREFIX = "ipns-signature:".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LEGACY_VALIDITY_TYPE = "EOL".getBytes(StandardCharsets.US_ASCII);
     /** The only validity type: the record is valid until a point in time. */
     private static final long END_OF_LIFE = 0;
 
+    private final PeerId name;
     private final byte[] bytes;
     private final byte[] value;
     private final long sequence;
     private final long ttlNanos;
     private final Instant validUntil;
 
-    private IpnsRecord(byte[] bytes, IpnsEntry entry) {
+    private IpnsRecord(PeerId name, byte[] bytes, IpnsEntry entry) {
         if (!(DagCbor.decode(entry.data) instanceof Map<?, ?> data)) {
             throw new IllegalArgumentException("its data is not a map");
         }
+        this.name = name;
         this.bytes = bytes;
         value = bytesField(data, "Value");
         sequence = unsignedField(data, "Sequence");
@@ -83,10 +98,58 @@ public final class IpnsRecord {
     }
 
     /**
+     * Creates and signs a record as Kubo does by default: with the legacy fields, and with the public key unless the
+     * name contains it.
+     *
+     * @param value a path such as {@code /ipfs/CID}
+     * @param sequence the version, as an unsigned number
+     * @param ttl how long a resolver may cache the record
+     * @throws IllegalArgumentException if the TTL is negative or the record would exceed {@link #MAX_BYTES}
+     */
+    public static IpnsRecord create(PrivateKey key, String value, long sequence, Instant validUntil, Duration ttl) {
+        if (ttl.isNegative()) {
+            throw new IllegalArgumentException("the TTL of an IPNS record must not be negative: " + ttl);
+        }
+        PeerId name = PeerId.of(key);
+        IpnsEntry entry = new IpnsEntry();
+        entry.value = value.getBytes(StandardCharsets.UTF_8);
+        entry.validity = validUntil.toString().getBytes(StandardCharsets.US_ASCII);
+        entry.sequence = sequence;
+        entry.ttlNanos = ttl.toNanos();
+        entry.data = DagCbor.encode(Map.of(
+                "Value", entry.value,
+                "Validity", entry.validity,
+                "ValidityType", END_OF_LIFE,
+                "Sequence", sequence >= 0 ? (Object) sequence : new BigInteger(Long.toUnsignedString(sequence)),
+                "TTL", entry.ttlNanos));
+        entry.signatureV1 = key.sign(concat(concat(entry.value, entry.validity), LEGACY_VALIDITY_TYPE));
+        entry.signatureV2 = key.sign(concat(SIGNATURE_PREFIX, entry.data));
+        if (name.inlineKey().isEmpty()) {
+            entry.publicKey = key.publicKey().marshal();
+        }
+        byte[] bytes = entry.serialize();
+        if (bytes.length > MAX_BYTES) {
+            throw new IllegalArgumentException("the IPNS record would have " + bytes.length + " bytes, limit "
+                    + MAX_BYTES + "; use a shorter path");
+        }
+        return new IpnsRecord(name, bytes, entry);
+    }
+
+    /** Returns this record without its legacy fields, which only nodes from before 2021 need. */
+    public IpnsRecord withoutLegacyFields() {
+        IpnsEntry full = IpnsEntry.parse(bytes);
+        IpnsEntry entry = new IpnsEntry();
+        entry.publicKey = full.publicKey;
+        entry.signatureV2 = full.signatureV2;
+        entry.data = full.data;
+        return new IpnsRecord(name, entry.serialize(), entry);
+    }
+
+    /**
      * Parses a serialized record and verifies its size, key, signature, legacy fields and validity.
      *
      * @param name the IPNS name, which is the id of the signing key
-     * @param now the time at which the record must be valid
+     * @param now the time at which the record must be valid; {@link Instant#MIN} accepts an expired record
      * @throws IllegalArgumentException naming the check that failed
      */
     public static IpnsRecord verify(PeerId name, byte[] serialized, Instant now) {
@@ -97,8 +160,8 @@ public final class IpnsRecord {
             byte[] bytes = serialized.clone();
             IpnsEntry entry = IpnsEntry.parse(bytes);
             checkSignature(name, entry);
-            IpnsRecord record = new IpnsRecord(bytes, entry);
-            if (now.isAfter(record.validUntil)) {
+            IpnsRecord record = new IpnsRecord(name, bytes, entry);
+            if (record.isExpired(now)) {
                 throw new IllegalArgumentException("it expired at " + record.validUntil);
             }
             return record;
@@ -118,13 +181,16 @@ public final class IpnsRecord {
         if (!name.matches(key)) {
             throw new IllegalArgumentException("its public key belongs to another name");
         }
-        byte[] signed = ByteBuffer.allocate(SIGNATURE_PREFIX.length + entry.data.length)
-                .put(SIGNATURE_PREFIX)
-                .put(entry.data)
-                .array();
-        if (!key.verify(signed, entry.signatureV2)) {
+        if (!key.verify(concat(SIGNATURE_PREFIX, entry.data), entry.signatureV2)) {
             throw new IllegalArgumentException("its signature is wrong");
         }
+    }
+
+    private static byte[] concat(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 
     private static byte[] bytesField(Map<?, ?> data, String field) {
@@ -143,6 +209,35 @@ public final class IpnsRecord {
             return number.longValue();
         }
         throw new IllegalArgumentException("its field " + field + " is missing or not an unsigned integer");
+    }
+
+    /** Returns the name that the record belongs to. */
+    public PeerId name() {
+        return name;
+    }
+
+    /**
+     * Returns the value as a path. As in Kubo, an empty value is the empty block, and old records can hold a binary CID.
+     *
+     * @throws IllegalArgumentException if the value is not a path
+     */
+    public IpfsPath path() {
+        if (value.length == 0) {
+            return IpfsPath.parse("/ipfs/bafkqaaa");
+        }
+        return value[0] == '/'
+                ? IpfsPath.parseNormalized(new String(value, StandardCharsets.UTF_8))
+                : IpfsPath.parse("/ipfs/" + Cid.ofBytes(value));
+    }
+
+    /** Returns whether the record's validity has ended. */
+    public boolean isExpired(Instant now) {
+        return now.isAfter(validUntil);
+    }
+
+    /** Returns whether this record takes {@link #PRECEDENCE} over another one of the same name. */
+    public boolean isBetterThan(IpnsRecord other) {
+        return PRECEDENCE.compare(this, other) > 0;
     }
 
     /** Returns a copy of what the name points to, usually a path such as {@code /ipfs/CID} in UTF-8. */
