@@ -125,7 +125,7 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
 
     @Override
     public List<String> obstacles(List<Listener> wanted, List<Listener> own) {
-        return BindCheck.find(wanted, own);
+        return BindCheck.findAtStart(wanted, own);
     }
 
     @Override

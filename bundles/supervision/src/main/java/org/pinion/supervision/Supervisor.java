@@ -158,7 +158,10 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         synchronized (this) {
             // The peer may be ready before its APIs are open: their first try counts as part of the start.
             boolean starting = silentApis.remove(component);
-            listening.failure().ifPresent(failure -> failed(component, failure, starting || !ready));
+            // The gateway's usual port is often taken, and a peer works without it. The server reports and retries it.
+            if (!listening.api().equals("gateway")) {
+                listening.failure().ifPresent(failure -> failed(component, failure, starting || !ready));
+            }
         }
     }
 

@@ -202,7 +202,7 @@ public final class PeerInitializer {
         boolean crdt = options.consensus().equals("crdt");
         Stream.of(
                         Stream.of("cluster", "consensus." + options.consensus(), "api.ipfsproxy"),
-                        embedded ? Stream.of("api.kuborpc") : Stream.<String>empty(),
+                        embedded ? Stream.of("api.kuborpc", "api.gateway") : Stream.<String>empty(),
                         Stream.of("api.pinsvcapi", "api.restapi"),
                         embedded ? Stream.of("api.webui") : Stream.<String>empty(),
                         Stream.of(embedded ? EMBEDDED : "ipfs_connector.ipfshttp"),

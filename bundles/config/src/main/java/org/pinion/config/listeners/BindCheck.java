@@ -118,6 +118,19 @@ public final class BindCheck {
                 .toList();
     }
 
+    /**
+     * Like {@link #find}, without the gateway's port if another program has it. Port 8080 is often taken, and a peer works
+     * without its gateway, which keeps trying to listen and reports a problem.
+     */
+    public static List<String> findAtStart(List<Listener> wanted, List<Listener> own) {
+        List<Listener> unchecked = new ArrayList<>(own);
+        wanted.stream()
+                .filter(one -> one.section().equals("api.gateway"))
+                .filter(one -> tcp(one).map(BindCheck::tryTcp).orElse("").equals(IN_USE))
+                .forEach(unchecked::add);
+        return find(wanted, unchecked);
+    }
+
     private static long count(List<Listener> listeners, String section) {
         return listeners.stream().filter(one -> one.section().equals(section)).count();
     }

@@ -121,6 +121,8 @@ class PeerInitializerTest {
                 .contains("\"embedded\": {\n      \"listen_multiaddresses\": [\n        \"/ip4/0.0.0.0/tcp/4001\",\n"
                         + "        \"/ip4/0.0.0.0/udp/4001/quic-v1\"\n      ]")
                 .contains("\"kuborpc\": {\n      \"listen_multiaddress\": \"/ip4/127.0.0.1/tcp/5001\"")
+                .contains("\"gateway\": {\n      \"http_listen_multiaddress\": \"/ip4/127.0.0.1/tcp/8080\"")
+                .contains("\"scope\": \"cluster\"")
                 .contains("\"rocksdb\": {}");
         assertThat(new PeerFiles().check(folder(dir), Map.of())).isEmpty();
     }

@@ -83,6 +83,19 @@ class BindCheckTest {
     }
 
     @Test
+    void aTakenPortOfTheGatewayStopsAChangeButNotTheStart() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Multiaddr taken = Multiaddr.parse("/ip4/127.0.0.1/tcp/" + other.getLocalPort());
+            List<Listener> gateway = List.of(new Listener("api.gateway", taken));
+
+            assertThat(BindCheck.findAtStart(gateway, List.of())).isEmpty();
+            assertThat(BindCheck.find(gateway, List.of())).hasSize(1);
+            assertThat(BindCheck.findAtStart(List.of(new Listener("api.restapi", taken)), List.of()))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void anAddressOfAnotherMachineIsNoneForAnApiButAHostGoesOnWithTheRest() throws IOException {
         String elsewhere = "/ip4/192.0.2.7/tcp/PORT";
         assertThat(find("api.restapi " + elsewhere)).singleElement().asString().contains("cannot assign");

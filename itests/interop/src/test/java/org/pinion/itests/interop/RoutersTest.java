@@ -160,7 +160,7 @@ class RoutersTest {
                 router=http://$address:8080
                 cluster ours
                 stop ours
-                sed -i 's|"api": {|& "gateway": {"http_listen_multiaddress": "/ip4/0.0.0.0/tcp/8080"},|' ours/service.json
+                sed -i 's|/ip4/127.0.0.1/tcp/8080|/ip4/0.0.0.0/tcp/8080|; s|"scope": "cluster"|"scope": "all"|' ours/service.json
                 again ours
                 new_kubo asks
                 setting asks Routing.Type '"delegated"'

@@ -103,7 +103,7 @@ public final class TestPeer implements AutoCloseable {
             cluster.put("mdns_interval", "0s");
             ObjectNode api = (ObjectNode) json.get("api");
             ((ObjectNode) api.get("restapi")).put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + apiPort);
-            api.remove(List.of("ipfsproxy", "pinsvcapi", "kuborpc"));
+            api.remove(List.of("ipfsproxy", "pinsvcapi", "kuborpc", "gateway"));
             ((ObjectNode) json.at("/ipfs_connector/embedded"))
                     .putArray("listen_multiaddresses")
                     .add("/ip4/127.0.0.1/tcp/" + ipfsPort);
