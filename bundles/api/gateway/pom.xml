@@ -88,5 +88,10 @@
       <artifactId>org.pinion.datastore.rocksdb-engine</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.names.resolver</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -57,12 +57,17 @@ public record CidText(char base, boolean upgrade) {
      */
     public static CidText of(Exchange.Request request) {
         String name = request.parameter("cid-base");
-        char base = name.isEmpty() ? PLAIN.base : prefix(name);
+        char base = name.isEmpty() ? PLAIN.base : prefixOf(name);
         boolean isOther = !name.isEmpty() && base != 'z';
         return new CidText(base, PinParameters.bool(request, "upgrade-cidv0-in-output", isOther));
     }
 
-    private static char prefix(String name) {
+    /**
+     * The prefix of a multibase that is given by its name or its prefix.
+     *
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} if there is no such base
+     */
+    public static char prefixOf(String name) {
         if (name.length() == 1 && BASES.containsValue(name.charAt(0))) {
             return name.charAt(0);
         }

@@ -70,6 +70,9 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodePins;
+import org.pinion.spi.names.IpnsRouting;
+import org.pinion.spi.names.IpnsTransport;
+import org.pinion.spi.names.NameResolver;
 
 /**
  * A JUnit extension that runs an embedded IPFS node on RocksDB in the test's process, with its APIs on loopback sockets. The
@@ -104,6 +107,9 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     /** What the constructors of the components can take. */
     private final List<Object> references = new ArrayList<>();
 
+    /** By default nothing listens there, so that no test asks the DNS servers of the machine. */
+    private String dnsServer = "/ip4/127.0.0.1/udp/" + TestPeer.freePort();
+
     private int rpcPort;
     private int gatewayPort;
 
@@ -119,6 +125,12 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     /** A node with the gateway, and with Kubo's RPC API for adding content. */
     public static RunningNode withGateway() {
         return new RunningNode(true);
+    }
+
+    /** Makes the node look up DNSLinks at this server; call it before the start. */
+    public RunningNode withDns(DnsServer server) {
+        dnsServer = server.address();
+        return this;
     }
 
     @Override
@@ -151,8 +163,16 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
                         IpfsRepo.class,
                         NodeBlocks.class,
                         NodeNetwork.class,
-                        NodePins.class)
+                        NodePins.class,
+                        IpnsTransport.class)
                 .forEach(type -> publish(services, type));
+        references.add(activate(
+                "org.pinion.names.resolver.ResolverComponent",
+                TestSection.of(
+                        "maintenance.resolver",
+                        Map.of("dns.servers", new String[] {dnsServer}, "dns.timeout", "100ms"))));
+        publish(services, NameResolver.class);
+        publish(services, IpnsRouting.class);
         references.add(construct("org.pinion.api.server.SectionReader", Map.of()));
         rpcPort = serve("org.pinion.api.kuborpc.KuboRpcApi", "api.kuborpc", "listen.multiaddress");
         if (withGateway) {

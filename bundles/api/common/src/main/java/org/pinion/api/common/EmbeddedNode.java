@@ -26,6 +26,8 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodePins;
+import org.pinion.spi.names.IpnsRouting;
+import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
@@ -45,6 +47,8 @@ public final class EmbeddedNode implements AutoCloseable {
     private final Part<NodeBlocks> blocks;
     private final Part<NodeNetwork> network;
     private final Part<NodePins> pins;
+    private final Part<NameResolver> names;
+    private final Part<IpnsRouting> ipns;
 
     /** Tracks the services in the context of the API's bundle, without activating them yet. */
     public EmbeddedNode(BundleContext context) {
@@ -55,6 +59,8 @@ public final class EmbeddedNode implements AutoCloseable {
         blocks = parts.of(NodeBlocks.class);
         network = parts.of(NodeNetwork.class);
         pins = parts.of(NodePins.class);
+        names = parts.of(NameResolver.class);
+        ipns = parts.of(IpnsRouting.class);
     }
 
     /** Releases the services; callers that wait for one fail. */
@@ -91,6 +97,16 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Names and verifies pins. */
     public NodePins pins() {
         return require(pins);
+    }
+
+    /** Resolves IPNS names and DNSLinks. */
+    public NameResolver names() {
+        return names.get();
+    }
+
+    /** Gets and publishes IPNS records. */
+    public IpnsRouting ipns() {
+        return ipns.get();
     }
 
     /** The message names the node's section, because the operator may not have configured it. */

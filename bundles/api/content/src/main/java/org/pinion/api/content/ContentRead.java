@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.ContentSniffer;
+import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.MediaTypes;
 import org.pinion.api.common.RequestDeadline;
@@ -63,7 +64,12 @@ final class ContentRead implements AutoCloseable {
         ContentServices services = downloads.services();
         Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
         ContentTarget target = ContentTarget.parse(
-                exchange.request().parameter(PATH), () -> services.pins().get(exchange.caller()));
+                exchange.request().parameter(PATH),
+                () -> services.pins().get(exchange.caller()),
+                path -> EmbeddedNode.await(
+                                services.resolver().get().resolve(path),
+                                RequestDeadline.unlimited(services.executors()).endingWith(exchange))
+                        .path());
         RequestDeadline deadline =
                 RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
         BlockFetcher fetcher = new BlockFetcher(new ClusterBlocks(downloads, timeout), deadline);

@@ -24,6 +24,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsnode.NodeBlocks;
+import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
@@ -44,7 +45,8 @@ record ContentServices(
         Part<PeerQueries> queries,
         Part<PeerNames> names,
         Part<Peers> peers,
-        CallerPart<PinIndexes> pins) {
+        CallerPart<PinIndexes> pins,
+        Part<NameResolver> resolver) {
     static ContentServices of(PeerId self, Executors executors, Parts parts) {
         return new ContentServices(
                 self,
@@ -56,7 +58,8 @@ record ContentServices(
                 parts.of(PeerQueries.class),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),
-                new CallerPart<>(parts, PinIndexes.class));
+                new CallerPart<>(parts, PinIndexes.class),
+                parts.of(NameResolver.class));
     }
 
     /** An intact block that this peer's IPFS node has stored, or null. Blocks, but never asks the network. */

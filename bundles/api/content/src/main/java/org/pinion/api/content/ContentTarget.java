@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -34,23 +35,25 @@ import org.pinion.spi.state.PinIndexes;
  */
 record ContentTarget(Cid root, List<String> names, String pinName) {
     private static final String IPFS_URL = "ipfs://";
+    private static final String IPNS_URL = "ipns://";
     private static final int MAX_LISTED_CIDS = 10;
 
     /** Bounds the lookups for one request: a pin's name can be given if it has fewer slashes than this. */
     private static final int MAX_NAME_SEGMENTS = 32;
 
     /**
-     * Reads {@code CID[/path]}, {@code /ipfs/CID[/path]}, {@code ipfs://CID[/path]} or {@code PIN NAME[/path]}. May block on
-     * the disk.
+     * Reads {@code CID[/path]}, {@code /ipfs/CID[/path]}, {@code ipfs://CID[/path]}, the last two also with {@code ipns} and
+     * a name, or {@code PIN NAME[/path]}. May block.
      *
+     * @param resolver turns an {@code /ipns/} path into one that starts with a CID
      * @throws ClusterException {@code BAD_REQUEST} if it is malformed or ambiguous, {@code NOT_FOUND} if no pin has the name
      */
-    static ContentTarget parse(String text, Supplier<PinIndexes> pins) {
+    static ContentTarget parse(String text, Supplier<PinIndexes> pins, UnaryOperator<IpfsPath> resolver) {
         if (text.isEmpty()) {
             throw refused("the path is empty; give a CID, an /ipfs/ path or the name of a pin");
         }
-        if (text.startsWith("/ipns/") || text.startsWith("ipns://")) {
-            throw refused("IPNS names cannot be read; resolve \"" + text + "\" elsewhere and give its CID");
+        if (text.startsWith("/ipns/") || text.startsWith(IPNS_URL)) {
+            return byIpnsName(text, resolver);
         }
         boolean url = text.startsWith(IPFS_URL);
         boolean explicit = url || text.startsWith("/ipfs/");
@@ -67,9 +70,21 @@ record ContentTarget(Cid root, List<String> names, String pinName) {
         return byPinName(text, pins.get());
     }
 
+    private static ContentTarget byIpnsName(String text, UnaryOperator<IpfsPath> resolver) {
+        IpfsPath named;
+        try {
+            named = IpfsPath.parse(text.startsWith(IPNS_URL) ? pathOfUrl(text) : text);
+        } catch (IllegalArgumentException noName) {
+            throw refused("\"" + text + "\" is not a valid IPNS path: it needs a name or a domain after its prefix");
+        }
+        IpfsPath path = resolver.apply(named);
+        return new ContentTarget(path.root(), path.names(), "");
+    }
+
     private static String pathOfUrl(String url) {
         String path = url.substring(IPFS_URL.length()).replaceFirst("(?s)[?#].*", "");
-        return "/ipfs/" + URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
+        return "/" + url.substring(0, url.indexOf(':')) + "/"
+                + URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
     /** A pin's name may contain slashes, so the longest prefix that is a name wins. */

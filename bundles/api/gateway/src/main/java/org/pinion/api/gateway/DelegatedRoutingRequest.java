@@ -79,12 +79,16 @@ final class DelegatedRoutingRequest {
     static void answer(Exchange exchange, EmbeddedNode node, RequestDeadline deadline) throws IOException {
         String[] parts = exchange.request().path().substring(PREFIX.length()).split("/", -1);
         String what = parts[0];
-        if (parts.length != 2 || !(what.equals("providers") || what.equals("peers"))) {
+        if (parts.length != 2 || !(what.equals("providers") || what.equals("peers") || what.equals("ipns"))) {
             Exchanges.sendText(exchange, 404, "404 page not found");
             return;
         }
         DelegatedRoutingRequest request = new DelegatedRoutingRequest(exchange, deadline);
         try {
+            if (what.equals("ipns")) {
+                new DelegatedIpnsRequest(exchange, node.ipns(), deadline).answer(parts[1]);
+                return;
+            }
             NodeRouting routing = node.network().routing().orElse(null);
             if (what.equals("providers")) {
                 request.providers(routing, Cid.parse(parts[1]));

@@ -59,7 +59,7 @@ final class BlockCommands {
     private void get(KuboCall call) throws IOException {
         byte[] data;
         try (BlockFetcher blocks = call.blocks(node)) {
-            data = blocks.get(PathArgument.resolve(call.arg("cid"), blocks));
+            data = blocks.get(PathArgument.resolve(call.path(call.arg("cid")), blocks));
         }
         try (OutputStream out = Reply.bytes(call, "application/vnd.ipld.raw", -1)) {
             out.write(data);
@@ -68,7 +68,7 @@ final class BlockCommands {
 
     private void stat(KuboCall call) throws IOException {
         try (BlockFetcher blocks = call.blocks(node)) {
-            Cid cid = PathArgument.resolve(call.arg("cid"), blocks);
+            Cid cid = PathArgument.resolve(call.path(call.arg("cid")), blocks);
             Reply.single(call, KuboJson.object("Key", call.cids().of(cid), "Size", blocks.get(cid).length));
         }
     }
@@ -162,7 +162,7 @@ final class BlockCommands {
         Reply.Values out = Reply.values(call);
         List<Cid> cids;
         try (BlockFetcher blocks = call.blocks(node)) {
-            cids = PathArgument.resolve(call.queryArgs("cid"), blocks);
+            cids = PathArgument.resolve(call.paths(call.queryArgs("cid")), blocks);
         }
         for (Cid cid : cids) {
             Supplier<Map<String, @Nullable Object>> row = () -> KuboJson.object("Hash", texts.of(cid));

@@ -71,7 +71,7 @@ final class DagCommands {
         long codec = KuboCodecs.code(call.option("output-codec", "dag-json"));
         byte[] data;
         try (BlockFetcher blocks = call.blocks(node)) {
-            ResolvedPath end = PathArgument.follow(PathArgument.parse(call.arg("ref")), blocks);
+            ResolvedPath end = PathArgument.follow(call.path(call.arg("ref")), blocks);
             Object value = KuboCodecs.decode(end.target().codec(), blocks.get(end.target()));
             for (String name : end.remainder()) {
                 value = DataModel.get(value, name);
@@ -85,7 +85,7 @@ final class DagCommands {
 
     private void resolve(KuboCall call) throws IOException {
         try (BlockFetcher blocks = call.blocks(node)) {
-            ResolvedPath end = PathArgument.follow(PathArgument.parse(call.arg("ref")), blocks);
+            ResolvedPath end = PathArgument.follow(call.path(call.arg("ref")), blocks);
             String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
             Reply.single(call, KuboJson.object("Cid", link(end.target()), "RemPath", rest));
         }
@@ -154,7 +154,7 @@ final class DagCommands {
         try (BlockFetcher blocks = call.blocks(node)) {
             VisitedCids all = new VisitedCids();
             for (String text : call.args("root")) {
-                ResolvedPath end = PathArgument.follow(PathArgument.parse(text), blocks);
+                ResolvedPath end = PathArgument.follow(call.path(text), blocks);
                 if (!end.remainder().isEmpty()) {
                     throw new KuboApiException("cannot return size for anything other than a DAG with a root CID");
                 }
@@ -196,7 +196,7 @@ final class DagCommands {
                     + " please drop one of them");
         }
         try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
-            Cid root = PathArgument.resolve(call.arg("root"), blocks);
+            Cid root = PathArgument.resolve(call.path(call.arg("root")), blocks);
             blocks.get(root);
             VisitedCids visited = new VisitedCids();
             DagWalker walker = new DagWalker(blocks, cid -> visited.add(cid) && (!localOnly || isLocal(cid)));

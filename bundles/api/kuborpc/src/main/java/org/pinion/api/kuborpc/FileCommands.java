@@ -75,7 +75,7 @@ final class FileCommands {
             List<Cid> files = new ArrayList<>();
             long total = 0;
             for (String path : paths) {
-                Cid cid = PathArgument.resolve(path, blocks);
+                Cid cid = PathArgument.resolve(call.path(path), blocks);
                 UnixFsStat stat = reader.stat(cid);
                 total += stat.type() == UnixFsType.SYMLINK ? stat.fileBytes() : fileBytes(stat);
                 files.add(cid);
@@ -124,7 +124,7 @@ final class FileCommands {
         List<String> texts = call.args("ipfs-path");
         try (BlockFetcher blocks = call.blocks(node)) {
             UnixFsReader reader = new UnixFsReader(blocks);
-            List<Cid> roots = PathArgument.resolve(texts, blocks);
+            List<Cid> roots = PathArgument.resolve(call.paths(texts), blocks);
             for (int i = 0; i < roots.size(); i++) {
                 String text = texts.get(i);
                 NavigableMap<String, List<Object>> rows = new TreeMap<>(Utf8Order.INSTANCE);
@@ -219,7 +219,7 @@ final class FileCommands {
         if (!text.startsWith("/ipfs/")) {
             throw UnsupportedCommands.files("reading " + text);
         }
-        return PathArgument.resolve(text, blocks);
+        return PathArgument.resolve(PathArgument.parse(text), blocks);
     }
 
     private void filesList(KuboCall call) throws IOException {

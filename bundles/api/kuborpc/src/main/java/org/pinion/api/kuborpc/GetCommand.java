@@ -44,7 +44,7 @@ final class GetCommand {
         }
         IpfsPath path = PathArgument.parse(call.arg("ipfs-path"));
         try (BlockFetcher blocks = call.blocks(node)) {
-            Cid cid = PathArgument.follow(path, blocks).target();
+            Cid cid = PathArgument.resolve(call.path(path.toString()), blocks);
             UnixFsReader reader = new UnixFsReader(blocks);
             UnixFsStat stat = reader.stat(cid);
             boolean folder = stat.isDirectory();
@@ -52,7 +52,10 @@ final class GetCommand {
                 throw new KuboApiException("file is not regular: compress needs archive for a directory");
             }
             List<String> names = path.names();
-            String name = names.isEmpty() ? path.root().toString() : names.get(names.size() - 1);
+            String root = path.namespace() == IpfsPath.Namespace.IPNS
+                    ? path.rootText()
+                    : path.root().toString();
+            String name = names.isEmpty() ? root : names.get(names.size() - 1);
             if (!compress || call.flag("archive", false)) {
                 UnixFsTar.checkRootName(name, cid);
             }

@@ -28,12 +28,15 @@ import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.http.CommandArguments;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.MultipartReader;
+import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.names.ResolveOptions;
 
 /** One request: arguments and options under the names that Kubo gives them. For one thread. */
 final class KuboCall {
@@ -65,19 +68,26 @@ final class KuboCall {
             Map.entry("peer", "p"),
             Map.entry("proto", "t"),
             Map.entry("interval", "i"),
+            Map.entry("key", "k"),
+            Map.entry("lifetime", "t"),
+            Map.entry("quieter", "Q"),
+            Map.entry("nocache", "n"),
+            Map.entry("size", "s"),
             Map.entry("format", "f"));
 
     /** Those that Kubo knows. All but {@code text} are answered in JSON. */
     private static final Set<String> ENCODINGS = Set.of("", "json", "text", "textnl", "xml", "octet-stream");
 
     private final Exchange exchange;
+    private final EmbeddedNode node;
     private final TextEncoding.@Nullable Encoder textEncoder;
     private final List<String> given;
     private final List<String> query;
     private final RequestDeadline deadline;
 
     /** @param given what stands before the arguments of the query: {@code /api/v0/cat/<cid>} is one more way to say it */
-    KuboCall(Exchange exchange, String command, List<String> given, Executors executors) {
+    KuboCall(Exchange exchange, String command, List<String> given, EmbeddedNode node, Executors executors) {
+        this.node = node;
         this.exchange = exchange;
         String encoding = encoding(exchange.request());
         if (!ENCODINGS.contains(encoding)) {
@@ -129,6 +139,38 @@ final class KuboCall {
     /** The node's blocks, within this call's deadline and as its option {@code offline} says. */
     BlockFetcher blocks(EmbeddedNode node) {
         return new BlockFetcher(node, deadline, flag("offline", false));
+    }
+
+    /** Parses a path, and resolves the name at its start if it has one. */
+    IpfsPath path(String text) {
+        return paths(List.of(text)).get(0);
+    }
+
+    /** As {@link #path}. All paths are parsed before the first name is looked up. */
+    List<IpfsPath> paths(List<String> texts) {
+        return texts.stream().map(PathArgument::parse).toList().stream()
+                .map(path ->
+                        path.namespace() == IpfsPath.Namespace.IPNS ? resolveName(path, ResolveOptions.DEFAULT) : path)
+                .toList();
+    }
+
+    /** Resolves a name within this call's deadline. Every failure has status 500, as in Kubo. */
+    IpfsPath resolveName(IpfsPath path, ResolveOptions options) {
+        NameResolver resolver = node.names();
+        try {
+            return EmbeddedNode.await(resolver.resolve(path, options), deadline).path();
+        } catch (ClusterException e) {
+            throw new KuboApiException(e.getMessage(), e);
+        }
+    }
+
+    /** The first file of the body, of which at most {@code maxBytes} and one more are read. */
+    byte[] file(String argument, int maxBytes) throws IOException {
+        MultipartReader parts = parts(argument);
+        if (!parts.next()) {
+            throw new UsageException("file argument '" + argument + "' is required");
+        }
+        return parts.content().readNBytes(maxBytes + 1);
     }
 
     /** What is asked for in the query and then in the body, which is the client's standard input; never empty. */
@@ -233,7 +275,7 @@ final class KuboCall {
         return (int) number;
     }
 
-    private static UsageException unconvertible(String text, String type, String name) {
+    static UsageException unconvertible(String text, String type, String name) {
         return new UsageException(
                 "could not convert value \"" + text + "\" to type \"" + type + "\" (for option \"-" + name + "\")");
     }

@@ -39,6 +39,7 @@ import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -83,6 +84,7 @@ public final class KuboRpcApi implements HttpApi {
     private final Parts parts;
     private final UserCommands userCommands;
     private final Workers workers;
+    private final KeyPublisher publisher;
     private final Map<String, Command> commands = new TreeMap<>();
 
     /** Checks the section. */
@@ -91,6 +93,7 @@ public final class KuboRpcApi implements HttpApi {
             BundleContext context,
             Map<String, Object> section,
             @Reference HttpSettingsReader reader,
+            @Reference PeerFolder folder,
             @Reference Executors executors) {
         settings = settings(section, reader);
         access = new Access(settings);
@@ -101,6 +104,8 @@ public final class KuboRpcApi implements HttpApi {
         parts = new Parts(context);
         userCommands = new UserCommands(parts, executors, profile);
         workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
+        NodeKeystore keys = new NodeKeystore(folder.own().resolve("ipfs"));
+        publisher = new KeyPublisher(keys, node::ipns, executors);
         Map<String, Command> available = new TreeMap<>();
         Stream.of(
                         new NodeCommands(node, section, available).commands(),
@@ -113,6 +118,9 @@ public final class KuboRpcApi implements HttpApi {
                         new RepoCommands(node).commands(),
                         new SwarmCommands(node).commands(),
                         new RoutingCommands(node).commands(),
+                        new NameCommands(node, keys, publisher).commands(),
+                        new RecordCommands(node, executors.clock()).commands(),
+                        new KeyCommands(keys).commands(),
                         new BandwidthCommand(node).commands())
                 .flatMap(List::stream)
                 .forEach(command -> available.put(command.name(), command));
@@ -125,6 +133,7 @@ public final class KuboRpcApi implements HttpApi {
     void close() {
         node.close();
         parts.close();
+        publisher.close();
         workers.close();
     }
 
@@ -240,8 +249,7 @@ public final class KuboRpcApi implements HttpApi {
 
     private void answer(Exchange exchange, Command command, @Nullable String segment) throws IOException {
         try {
-            KuboCall call =
-                    new KuboCall(exchange, command.name(), segment == null ? List.of() : List.of(segment), executors);
+            KuboCall call = new KuboCall(exchange, command.name(), given, node, executors);
             if (!userCommands.run(call, command.name(), segment)) {
                 command.handler().run(call);
             }

@@ -16,7 +16,6 @@ package org.pinion.api.kuborpc;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
 import org.pinion.ipld.dag.BlockSource;
@@ -25,8 +24,6 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 
 /** Parses and resolves the path arguments of commands, with Kubo's errors. */
 final class PathArgument {
@@ -34,19 +31,14 @@ final class PathArgument {
 
     private PathArgument() {}
 
-    /** Accepts {@code /ipfs/<cid>/a}, {@code ipfs://<cid>/a}, both also with {@code ipld}, and {@code <cid>/a}. */
+    /** Accepts {@code /ipfs/<cid>/a}, {@code ipfs://<cid>/a}, both also with {@code ipld} or {@code ipns}, and {@code <cid>/a}. */
     static IpfsPath parse(String given) {
         if (given.length() > MAX_CHARS) {
             throw new KuboApiException("invalid path: it has more than " + MAX_CHARS + " characters");
         }
         String text = withoutScheme(given);
         try {
-            IpfsPath path = IpfsPath.parse(text);
-            if (path.namespace() == IpfsPath.Namespace.IPNS) {
-                throw new ClusterException(
-                        ErrorCode.NOT_SUPPORTED, "cannot resolve " + text + ": " + EmbeddedNode.NO_IPNS);
-            }
-            return path;
+            return IpfsPath.parse(text);
         } catch (InvalidPathException e) {
             throw new KuboApiException(String.valueOf(e.getMessage()), e);
         }
@@ -63,18 +55,18 @@ final class PathArgument {
         return text;
     }
 
-    /** The CIDs that paths lead to. All paths are parsed before the first block is read. */
-    static List<Cid> resolve(List<String> texts, BlockSource blocks) throws IOException {
+    /** The CIDs that paths lead to; they come from {@link KuboCall#paths}. */
+    static List<Cid> resolve(List<IpfsPath> paths, BlockSource blocks) throws IOException {
         List<Cid> cids = new ArrayList<>();
-        for (IpfsPath path : texts.stream().map(PathArgument::parse).toList()) {
+        for (IpfsPath path : paths) {
             cids.add(follow(path, blocks).target());
         }
         return cids;
     }
 
     /** The block that a path leads to, or ends inside of, as in Kubo. */
-    static Cid resolve(String text, BlockSource blocks) throws IOException {
-        return follow(parse(text), blocks).target();
+    static Cid resolve(IpfsPath path, BlockSource blocks) throws IOException {
+        return follow(path, blocks).target();
     }
 
     static ResolvedPath follow(IpfsPath path, BlockSource blocks) throws IOException {

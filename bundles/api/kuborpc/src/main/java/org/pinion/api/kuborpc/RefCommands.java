@@ -31,6 +31,7 @@ import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.CidText;
+import org.pinion.spi.names.ResolveOptions;
 
 /** Links of blocks. */
 final class RefCommands {
@@ -50,13 +51,23 @@ final class RefCommands {
 
     private void resolve(KuboCall call) throws IOException {
         try (BlockFetcher blocks = call.blocks(node)) {
-            IpfsPath path = PathArgument.parse(call.arg("name"));
+            IpfsPath given = PathArgument.parse(call.arg("name"));
+            boolean named = given.namespace() == IpfsPath.Namespace.IPNS;
+            boolean recursive = call.flag("recursive", true);
+            IpfsPath path = named ? call.resolveName(given, new ResolveOptions(recursive, true)) : given;
+            if (named && !recursive) {
+                Reply.single(call, KuboJson.object("Path", path.toString()));
+                return;
+            }
             ResolvedPath end = PathArgument.follow(path, blocks);
             String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
             Reply.single(
                     call,
                     KuboJson.object(
-                            "Path", path.namespace().prefix() + call.cids(path).of(end.target()) + rest));
+                            "Path",
+                            path.namespace().prefix()
+                                    + (named ? call.cids() : call.cids(path)).of(end.target())
+                                    + rest));
         }
     }
 
@@ -90,7 +101,7 @@ final class RefCommands {
         VisitedCids seen = new VisitedCids();
         Reply.Values out = Reply.values(call);
         try (BlockFetcher blocks = call.blocks(node)) {
-            for (Cid root : PathArgument.resolve(call.args("ipfs-path"), blocks)) {
+            for (Cid root : PathArgument.resolve(call.paths(call.args("ipfs-path")), blocks)) {
                 walk(root, new Shown(depth, format, call.cids()), unique ? seen : null, blocks, out);
             }
         }

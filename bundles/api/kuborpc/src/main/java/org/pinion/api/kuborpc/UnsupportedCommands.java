@@ -25,15 +25,15 @@ final class UnsupportedCommands {
             "the embedded IPFS node has no mutable file system; use add, or a Kubo node and the"
                     + " ipfshttp connector";
     private static final String NAMES =
-            "the embedded IPFS node has no /ipns; resolve and publish names elsewhere and use" + " /ipfs/<cid>";
+            "the embedded IPFS node has name/resolve, publish, inspect, get and put, and key/gen, list, import and rm;"
+                    + " to export a key, copy its file from pinion/ipfs/keystore in the peer's folder";
     private static final String FILESTORE =
             "the embedded IPFS node has no filestore; add without nocopy, or use a Kubo node and the ipfshttp"
                     + " connector";
     private static final String ROUTING =
             "ipfs_connector.embedded.routing is none; set it to auto, or tell the node its peers with"
                     + " ipfs_connector.embedded.peering or swarm/connect";
-    private static final String VALUES =
-            "the embedded IPFS node finds content and nodes, see routing/findprovs and routing/findpeer; it keeps no values";
+    private static final String DHT = "the embedded IPFS node queries the DHT with routing/findprovs, findpeer and get";
     private static final String ANNOUNCED =
             "the embedded IPFS node announces what it has by itself; see provide/stat and provide/once";
     private static final String PROGRAM =
@@ -54,17 +54,16 @@ final class UnsupportedCommands {
                 """,
             NAMES,
             """
-                name/publish name/resolve name/inspect name/put name/get dns key/gen key/list key/rm key/rename
-                key/ls key/export key/import key/rotate key/sign key/verify name/pubsub/cancel name/pubsub/state
+                dns key/rename key/export key/rotate key/sign key/verify name/pubsub/cancel name/pubsub/state
                 name/pubsub/subs
                 """,
             FILESTORE,
             """
                 filestore/dups filestore/ls filestore/verify urlstore/add
                 """,
-            VALUES,
+            DHT,
             """
-                routing/get routing/put dht/query dht/findprovs stats/dht
+                dht/query dht/findprovs stats/dht
                 """,
             ANNOUNCED,
             """

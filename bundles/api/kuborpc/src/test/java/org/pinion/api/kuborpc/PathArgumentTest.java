@@ -28,7 +28,6 @@ import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.RunningNode;
-import org.pinion.spi.ClusterException;
 
 /** The path arguments of commands. */
 class PathArgumentTest {
@@ -38,7 +37,7 @@ class PathArgumentTest {
     void pathsBeginWithACidOfAKnownNamespace() {
         assertThat(PathArgument.parse("/ipfs/" + HELLO + "/a//b/").names()).containsExactly("a", "b");
         assertThat(PathArgument.parse(HELLO).root()).isEqualTo(Cid.parse(HELLO));
-        assertThatThrownBy(() -> PathArgument.parse("/ipns/x")).isInstanceOf(ClusterException.class);
+        assertThat(PathArgument.parse("ipns://example.org/a")).hasToString("/ipns/example.org/a");
         for (String bad : List.of("", "/", "/ipfs/", "bad", "/ipfs/bad", "/x/" + HELLO)) {
             assertThatThrownBy(() -> PathArgument.parse(bad)).isInstanceOf(KuboApiException.class);
         }
@@ -50,7 +49,8 @@ class PathArgumentTest {
         Cid hello = Cid.parse(HELLO);
         byte[] cbor = KuboCodecs.encode(Cid.DAG_CBOR, Map.of("a", List.of(1, hello)));
         Cid root = Cid.v1(Cid.DAG_CBOR, Multihash.sha256(cbor));
-        assertThat(PathArgument.resolve(root + "/a/1", cid -> cbor)).isEqualTo(hello);
+        assertThat(PathArgument.resolve(PathArgument.parse(root + "/a/1"), cid -> cbor))
+                .isEqualTo(hello);
         assertThat(PathArgument.follow(PathArgument.parse(root + "/a/0"), cid -> cbor)
                         .remainder())
                 .containsExactly("a", "0");
@@ -62,11 +62,12 @@ class PathArgumentTest {
     void anIpldPathFollowsTheFieldsOfDagPbAndMayEndInsideIt() throws IOException {
         byte[] node = DagPb.encode(new PbNode(List.of(new PbLink(Cid.parse(HELLO), "a", 3)), null));
         String root = "/ipld/" + Cid.v0(Multihash.sha256(node));
-        assertThat(PathArgument.resolve(root + "/Links/0/Hash", cid -> node)).isEqualTo(Cid.parse(HELLO));
+        assertThat(PathArgument.resolve(PathArgument.parse(root + "/Links/0/Hash"), cid -> node))
+                .isEqualTo(Cid.parse(HELLO));
         assertThat(PathArgument.follow(PathArgument.parse(root + "/Links/0"), cid -> node)
                         .remainder())
                 .containsExactly("Links", "0");
-        assertThatThrownBy(() -> PathArgument.resolve(root + "/a", cid -> node))
+        assertThatThrownBy(() -> PathArgument.resolve(PathArgument.parse(root + "/a"), cid -> node))
                 .hasMessageStartingWith("no link named \"a\"");
     }
 }

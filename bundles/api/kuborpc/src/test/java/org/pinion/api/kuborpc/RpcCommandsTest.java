@@ -144,7 +144,7 @@ class RpcCommandsTest {
                 "cat?arg=bad|500|path does not have enough components",
                 "cat?arg=/ipfs/bad|500|invalid cid",
                 "cat?arg=/nope/x|500|unknown namespace",
-                "cat?arg=/ipns/example.org|501|/ipns",
+                "cat?arg=/ipns/example.org|500|could not resolve name",
                 "cat?arg=" + NOBODY_HAS + "&timeout=100ms|500|context deadline exceeded",
                 "cat?arg=" + NOBODY_HAS + "|500|could not be fetched",
                 "cat?arg=" + HELLO + "&offset=x|400|could not convert",
@@ -160,7 +160,7 @@ class RpcCommandsTest {
                 "files/write?arg=/x|501|no mutable file system",
                 "files/stat?arg=/|501|no mutable file system",
                 "add?nocopy=true|501|no filestore",
-                "name/resolve?arg=x|501|no /ipns",
+                "key/rotate|501|key/gen",
                 "ping?arg=x|501|blocks and nothing else",
                 "nope|404|page not found"
             })

@@ -14,6 +14,8 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -22,28 +24,33 @@ import org.pinion.ipld.dag.unixfs.PathResolver;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.part.Parts;
 
 /** Resolves IPFS paths for the connector, with failures as {@link ClusterException}. */
 final class ConnectorPaths {
     private ConnectorPaths() {}
 
+    /** Replaces the name at the start of an {@code /ipns/} path with its value. Any other text is returned as it is. */
+    static CompletableFuture<String> withoutName(String path, Parts parts) {
+        List<String> segments = IpfsPath.split(path);
+        if (!path.startsWith("/") || segments.size() < 2 || !segments.get(0).equals("ipns")) {
+            return CompletableFuture.completedFuture(path);
+        }
+        return parts.of(NameResolver.class)
+                .call(resolver -> resolver.resolve(IpfsPath.parse(path)))
+                .thenApply(resolved -> resolved.path().toString())
+                .toCompletableFuture();
+    }
+
     /**
      * Resolves {@code /ipfs/<cid>/a/b}, {@code /ipld/<cid>}, or a path that starts with the CID.
      *
-     * @throws ClusterException {@code BAD_REQUEST}, {@code NOT_FOUND}, {@code NOT_SUPPORTED} for IPNS, or the error of
-     *     the block source
+     * @throws ClusterException {@code BAD_REQUEST}, {@code NOT_FOUND}, or the error of the block source
      */
     static Cid resolve(String path, BlockSource blocks) {
         try {
-            IpfsPath parsed = IpfsPath.parse(path);
-            if (parsed.namespace() == IpfsPath.Namespace.IPNS) {
-                throw new ClusterException(
-                        ErrorCode.NOT_SUPPORTED,
-                        "cannot resolve " + path
-                                + ": the embedded IPFS node has no /ipns; resolve the name elsewhere and use"
-                                + " /ipfs/<cid>");
-            }
-            return new PathResolver(blocks).resolveLink(parsed);
+            return new PathResolver(blocks).resolveLink(IpfsPath.parse(path));
         } catch (InvalidPathException e) {
             throw bad(path, e.cidError().orElse("it does not start with /ipfs/<cid>"), e);
         } catch (NoSuchEntryException e) {

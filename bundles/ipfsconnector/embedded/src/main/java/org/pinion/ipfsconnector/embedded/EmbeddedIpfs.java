@@ -47,7 +47,9 @@ import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipfsconnector.embedded.repo.RepairScheduler;
 import org.pinion.ipfsconnector.embedded.repo.RepoScrub;
 import org.pinion.ipfsconnector.embedded.routing.DhtRecordRows;
+import org.pinion.ipfsconnector.embedded.routing.RoutedIpnsRecords;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -92,6 +94,7 @@ import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.ipfsnode.NodeRouting;
+import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
@@ -112,6 +115,7 @@ import org.pinion.spi.replication.PushTicket;
             BlockPush.class,
             IpfsRepo.class,
             IpfsSwarm.class,
+            IpnsTransport.class,
             ProblemSource.class,
             ReachSource.class,
             FigureSource.class,
@@ -131,6 +135,7 @@ public final class EmbeddedIpfs
                 IpfsRepo,
                 IpfsScrub,
                 IpfsSwarm,
+                IpnsTransport,
                 NodeBandwidth,
                 NodeBlocks,
                 NodeIntegrity,
@@ -445,7 +450,18 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Cid> resolve(String path) {
-        return read(storage -> ConnectorPaths.resolve(path, reader(storage)));
+        return ConnectorPaths.withoutName(path, parts)
+                .thenCompose(immutable -> read(storage -> ConnectorPaths.resolve(immutable, reader(storage))));
+    }
+
+    @Override
+    public CompletableFuture<IpnsRecord> fetchRecord(PeerId name) {
+        return new RoutedIpnsRecords(network.routing(), executors.clock()).fetchRecord(name);
+    }
+
+    @Override
+    public CompletableFuture<Void> sendRecord(IpnsRecord record) {
+        return new RoutedIpnsRecords(network.routing(), executors.clock()).sendRecord(record);
     }
 
     private NetworkReader reader(NodeRepo storage) {

@@ -397,7 +397,7 @@ class EmbeddedIpfsTest {
         assertThat(wants.ipfs.getBlock(root).join())
                 .isEqualTo(folderBlocks.get(0).data());
         fails(wants, "/ipfs/" + root + "/g", ErrorCode.NOT_FOUND);
-        fails(wants, "/ipns/example.org", ErrorCode.NOT_SUPPORTED);
+        fails(wants, "/ipns", ErrorCode.BAD_REQUEST);
         fails(wants, "/ipfs", ErrorCode.BAD_REQUEST);
         fails(wants, "/ipfs/nonsense", ErrorCode.BAD_REQUEST);
     }

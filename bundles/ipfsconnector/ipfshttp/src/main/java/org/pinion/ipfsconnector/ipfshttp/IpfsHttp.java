@@ -36,6 +36,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -66,6 +68,9 @@ import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsconnector.RpcEndpoint;
 import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.names.DnsLinkSource;
+import org.pinion.spi.names.IpnsTransport;
+import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
@@ -75,12 +80,29 @@ import org.pinion.spi.tls.SystemTrust;
 
 /** A Kubo node through its RPC API. */
 @Component(
-        service = {IpfsConnector.class, IpfsBlocks.class, IpfsRepo.class, IpfsSwarm.class, FigureSource.class},
+        service = {
+            IpfsConnector.class,
+            IpfsBlocks.class,
+            IpfsRepo.class,
+            IpfsSwarm.class,
+            IpnsTransport.class,
+            DnsLinkSource.class,
+            FigureSource.class
+        },
         configurationPid = IpfsHttp.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
 public final class IpfsHttp
-        implements IpfsConnector, PinProgress, PinMeter, IpfsScrub, IpfsBlocks, IpfsRepo, IpfsSwarm, FigureSource {
+        implements IpfsConnector,
+                PinProgress,
+                PinMeter,
+                IpfsScrub,
+                IpfsBlocks,
+                IpfsRepo,
+                IpfsSwarm,
+                IpnsTransport,
+                DnsLinkSource,
+                FigureSource {
     static final String PID = "org.pinion.ipfsconnector.ipfshttp";
 
     private static final String BUSY = "too many concurrent requests to the IPFS node";
@@ -90,6 +112,8 @@ public final class IpfsHttp
     private static final int CALL_THREADS = 32;
     private static final int WAITING_CALLS = 4096;
     private static final int PUT_THREADS = 64;
+    private static final int NAME_THREADS = 16;
+    private static final int WAITING_NAMES = 1024;
     private static final int MAX_TIMERS = 1024;
     private static final int MAX_ORIGINS = 10;
 
@@ -104,6 +128,9 @@ public final class IpfsHttp
     private final Workers pinners;
     private final Workers callers;
     private final Workers putters;
+    /** Apart from the other calls, because a lookup can take a minute. */
+    private final Workers nameCallers;
+
     private final Lane timers;
     private final BlockCounts counts = new BlockCounts();
     private final DiskMemory disk;
@@ -116,6 +143,10 @@ public final class IpfsHttp
     /** Hear of every request to the node. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<OperationListener> listeners = List.of();
+
+    /** Names that Kubo may not know yet, or may have cached with an older value. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    volatile List<LocalNames> localNames = List.of();
 
     /**
      * What is made of the settings: other settings make another one.
@@ -181,6 +212,7 @@ public final class IpfsHttp
         callers = executors.workers("ipfsconnector.ipfshttp", CALL_THREADS, WAITING_CALLS);
         // no queue: adds that wait for each other's turn at several peers would wait for ever
         putters = executors.workers("ipfsconnector.ipfshttp.put", PUT_THREADS, 0);
+        nameCallers = executors.workers("ipfsconnector.ipfshttp.names", NAME_THREADS, WAITING_NAMES);
         Optional<String> header = authorization.get().flatMap(Authorization::header);
         calls = calls(settings, header, open(settings, header));
     }
@@ -235,6 +267,7 @@ public final class IpfsHttp
         pinners.close();
         callers.close();
         putters.close();
+        nameCallers.close();
         calls.rpc.close();
         parts.close();
     }
@@ -397,7 +430,30 @@ public final class IpfsHttp
 
     @Override
     public CompletableFuture<Cid> resolve(String path) {
-        return call(() -> calls.node.resolve(path));
+        return call(() -> calls.node.resolve(
+                NameCalls.withoutLocalName(path, localNames, executors.clock().instant())));
+    }
+
+    @Override
+    public CompletableFuture<IpnsRecord> fetchRecord(PeerId name) {
+        return nameCallers.call(BUSY, () -> names().fetchRecord(name));
+    }
+
+    @Override
+    public CompletableFuture<Void> sendRecord(IpnsRecord record) {
+        return nameCallers.call(BUSY, () -> {
+            names().sendRecord(record);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletableFuture<IpfsPath> dnsLink(String domain) {
+        return nameCallers.call(BUSY, () -> names().dnsLink(domain));
+    }
+
+    private NameCalls names() {
+        return new NameCalls(calls.rpc, executors.clock());
     }
 
     private <T> CompletableFuture<T> call(Supplier<@Nullable T> task) {

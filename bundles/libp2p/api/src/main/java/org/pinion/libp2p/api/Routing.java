@@ -14,6 +14,7 @@
 package org.pinion.libp2p.api;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,6 +68,25 @@ public interface Routing extends AutoCloseable {
     default CompletableFuture<List<Integer>> provide(List<byte[]> keys) {
         return CompletableFuture.failedFuture(
                 new NetworkException(NetworkException.Reason.NO_ADDRESS, "this routing tells nobody what we have"));
+    }
+
+    /**
+     * Looks for the best valid IPNS record of a name, and sends it to the closest peers that lack it. Returns the
+     * serialized record, or empty if the peers that responded have none. Fails with a {@link NetworkException}: NO_ADDRESS
+     * (no peer responded), LIMIT, CLOSED.
+     */
+    default CompletableFuture<Optional<byte[]>> getIpnsRecord(PeerId name) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /**
+     * Stores a serialized IPNS record here and on the peers closest to its name, which keep it for up to 48 hours. Peers
+     * count as they do for {@link #provide}. Fails with an {@link IllegalArgumentException} if the record is invalid or a
+     * peer has a better one, or with a {@link NetworkException}: NO_ADDRESS (no peer accepted it), LIMIT, CLOSED.
+     */
+    default CompletableFuture<Void> putIpnsRecord(PeerId name, byte[] record) {
+        return CompletableFuture.failedFuture(
+                new NetworkException(NetworkException.Reason.NO_ADDRESS, "this routing stores no records"));
     }
 
     /**

@@ -14,6 +14,7 @@
 package org.pinion.libp2p.kad;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -183,6 +184,36 @@ final class Dht implements Search.World, Announcer.World {
         CompletableFuture<Void> local =
                 parts.records.providers(scope, key).thenAccept(stored -> stored.forEach(found::add));
         return CompletableFuture.allOf(local, keeper.refillIfEmpty().thenCompose(refilled -> start(key, search)));
+    }
+
+    /**
+     * Reports the value of each peer that responds, and returns the closest of those peers.
+     *
+     * @param enough ends the lookup early when it completes
+     */
+    CompletableFuture<List<PeerId>> findValues(
+            byte[] key, BiConsumer<PeerId, byte[]> found, CompletableFuture<?> enough) {
+        Search search = searchBy(KadMessage.getValue(key), (peer, answer) -> {
+            KadMessage.Value value = answer.value();
+            if (value != null) {
+                found.accept(peer, value.value());
+            }
+        });
+        enough.whenComplete((done, error) -> parts.lane.executeAlways(search::stop));
+        return keeper.refillIfEmpty()
+                .thenCompose(refilled -> start(key, search))
+                .thenApply(Neighbourhood::responsive);
+    }
+
+    /** Asks a peer to store a value, and returns whether it confirmed that. */
+    CompletableFuture<Boolean> putValue(PeerId peer, byte[] key, byte[] value) {
+        // Not through ask(): a peer refuses a value by resetting the stream, which is no reason to evict it.
+        return parts.requests
+                .ask(peer, scope, KadMessage.putValue(key, value), Requests.Caller.PATIENT)
+                .handle((echo, error) -> {
+                    KadMessage.Value stored = error == null ? echo.value() : null;
+                    return stored != null && Arrays.equals(stored.value(), value);
+                });
     }
 
     private Search searchBy(KadMessage question, BiConsumer<PeerId, KadMessage> onAnswer) {

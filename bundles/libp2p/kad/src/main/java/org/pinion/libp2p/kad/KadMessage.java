@@ -99,6 +99,16 @@ record KadMessage(Kind kind, byte[] key, @Nullable Value value, List<Peer> close
         return new KadMessage(Kind.GET_PROVIDERS, key, null, List.of(), List.of(), USUAL_LEVEL);
     }
 
+    /** Asks for a stored value. */
+    static KadMessage getValue(byte[] key) {
+        return new KadMessage(Kind.GET_VALUE, key, null, List.of(), List.of(), USUAL_LEVEL);
+    }
+
+    /** Asks to store a value. */
+    static KadMessage putValue(byte[] key, byte[] value) {
+        return new KadMessage(Kind.PUT_VALUE, key, new Value(key, value, ""), List.of(), List.of(), USUAL_LEVEL);
+    }
+
     /** Tells that a peer, which has to be the sender, has something. */
     static KadMessage addProvider(byte[] key, Peer provider) {
         return new KadMessage(Kind.ADD_PROVIDER, key, null, List.of(), List.of(provider), USUAL_LEVEL);

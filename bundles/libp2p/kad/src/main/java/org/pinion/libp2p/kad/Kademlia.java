@@ -14,6 +14,7 @@
 package org.pinion.libp2p.kad;
 
 import java.net.InetAddress;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +30,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -54,6 +57,7 @@ final class Kademlia implements Routing {
     private final boolean expectsWan;
     private final Lane lane;
     private final ServerRecords records;
+    private final InstantSource clock;
     private final List<Dht> dhts = new ArrayList<>();
     private final Map<PeerId, CompletableFuture<List<Multiaddr>>> finds = new HashMap<>();
     private final Set<CompletableFuture<?>> waiting = new HashSet<>();
@@ -73,6 +77,7 @@ final class Kademlia implements Routing {
         this.host = host;
         this.settings = settings;
         expectsWan = options.expectsWan();
+        clock = means.executors().clock();
         String id = host.id().toString();
         lane = means.executors().lane("libp2p.kad." + id.substring(Math.max(0, id.length() - 6)), Limits.QUEUED);
         Requests requests = new Requests(host, lane, settings.requestTimeout(), means.executors()::nanoTime);
@@ -257,6 +262,26 @@ final class Kademlia implements Routing {
                             Failures.forward(decisive, result);
                         }
                     });
+        });
+    }
+
+    @Override
+    public CompletableFuture<Optional<byte[]>> getIpnsRecord(PeerId name) {
+        return inLane(result -> {
+            if (!tooMany(result)) {
+                Failures.forward(new IpnsLookup(name, dhts, records, clock).get(), result);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> putIpnsRecord(PeerId name, byte[] record) {
+        byte[] copy = record.clone();
+        return inLane(result -> {
+            if (!tooMany(result)) {
+                Supplier<Scope> decisive = () -> usesWan() || settings.lan() == Mode.OFF ? Scope.WAN : Scope.LAN;
+                Failures.forward(new IpnsLookup(name, dhts, records, clock).put(copy, decisive), result);
+            }
         });
     }
 

@@ -20,10 +20,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -269,6 +271,33 @@ public final class ContentRouting implements AutoCloseable {
                         ErrorCode.NOT_SUPPORTED,
                         "providing requires the DHT, which ipfs_connector.embedded.routing does not include"))
                 : dht.provide(multihashes);
+    }
+
+    /** Asks each source for the unverified IPNS record of a name. */
+    List<CompletableFuture<Optional<byte[]>>> getIpnsRecord(PeerId name) {
+        List<CompletableFuture<Optional<byte[]>>> queries = new ArrayList<>();
+        if (dht != null) {
+            queries.add(dht.getIpnsRecord(name));
+        }
+        for (DelegatedRouter router : routers) {
+            queries.add(ask(new CompletableFuture<>(), () -> Optional.ofNullable(router.getIpnsRecord(name))));
+        }
+        return queries;
+    }
+
+    /** Sends an IPNS record to each source. */
+    List<CompletableFuture<Void>> putIpnsRecord(IpnsRecord record) {
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
+        if (dht != null) {
+            writes.add(dht.putIpnsRecord(record.name(), record.bytes()));
+        }
+        for (DelegatedRouter router : routers) {
+            writes.add(ask(new CompletableFuture<>(), () -> {
+                router.putIpnsRecord(record);
+                return null;
+            }));
+        }
+        return writes;
     }
 
     @Override

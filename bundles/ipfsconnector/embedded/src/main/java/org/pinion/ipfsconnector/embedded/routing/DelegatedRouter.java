@@ -16,6 +16,7 @@ package org.pinion.ipfsconnector.embedded.routing;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.URI;
@@ -26,6 +27,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.ipns.IpnsNames;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -33,8 +37,8 @@ import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.spi.ipfsnode.NodeRouting.Provider;
 
 /**
- * A client of one delegated HTTP router. Provider and peer lookups back off separately, because many routers serve only
- * one of them. It blocks, so only worker threads may use it.
+ * A client of one delegated HTTP router. Providers, peers and IPNS records back off separately, because many routers serve
+ * only one of them. It blocks, so only worker threads may use it.
  *
  * @spec https://specs.ipfs.tech/routing/http-routing-v1/
  */
@@ -55,6 +59,7 @@ final class DelegatedRouter {
     private final Set<HttpURLConnection> open = ConcurrentHashMap.newKeySet();
     private final RouterBackoff providersBackoff;
     private final RouterBackoff peersBackoff;
+    private final RouterBackoff ipnsBackoff;
 
     /**
      * Creates a client.
@@ -67,6 +72,7 @@ final class DelegatedRouter {
         this.endpoint = URI.create(endpoint.toString().replaceAll("/+$", "").replaceAll("/routing/v1$", ""));
         providersBackoff = new RouterBackoff(nanoTime);
         peersBackoff = new RouterBackoff(nanoTime);
+        ipnsBackoff = new RouterBackoff(nanoTime);
     }
 
     /** Limits the size of a response. */
@@ -116,12 +122,64 @@ final class DelegatedRouter {
         return addresses;
     }
 
+    /**
+     * Returns the unverified IPNS record of a name, or null if the router has none. Fails as {@link #findProviders} does,
+     * and if the router does not serve IPNS records.
+     */
+    byte @Nullable [] getIpnsRecord(PeerId name) throws IOException {
+        List<byte[]> found = new ArrayList<>();
+        int status = send(new Request(ipnsPath(name), IpnsRecord.MEDIA_TYPE, null), ipnsBackoff, response -> {
+            // Any other media type means that there is no record.
+            if (String.valueOf(response.getContentType()).contains(IpnsRecord.MEDIA_TYPE)) {
+                try (InputStream body = response.getInputStream()) {
+                    found.add(body.readNBytes(IpnsRecord.MAX_BYTES + 1));
+                }
+            }
+        });
+        if (status == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+            throw new IOException("delegated router " + endpoint + ": it serves no IPNS records");
+        }
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** Sends an IPNS record. Fails as {@link #findProviders} does, and if the router does not accept it. */
+    void putIpnsRecord(IpnsRecord record) throws IOException {
+        Request request = new Request(ipnsPath(record.name()), IpnsRecord.MEDIA_TYPE, record.bytes());
+        int status = send(request, ipnsBackoff, response -> {});
+        if (status != HttpURLConnection.HTTP_OK) {
+            throw new IOException(
+                    "delegated router " + endpoint + ": it accepts no IPNS records (status " + status + ")");
+        }
+    }
+
+    private static String ipnsPath(PeerId name) {
+        return "/routing/v1/ipns/" + IpnsNames.text(name);
+    }
+
+    /** A GET that accepts the media type, or a PUT of a body that has it. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Request(String path, String mediaType, byte @Nullable [] body) {}
+
+    /** Reads a response with status 200. */
+    private interface ResponseReader {
+        void read(HttpURLConnection response) throws IOException;
+    }
+
     private void ask(String path, RouterBackoff backoff, Predicate<Provider> more) throws IOException {
+        send(new Request(path, "application/x-ndjson, application/json;q=0.9", null), backoff, response -> {
+            boolean isPrivate = !PublicNetwork.contains(InetAddress.getByName(endpoint.getHost()));
+            try (InputStream body = new Limited(response.getInputStream())) {
+                RouterRecords.read(body, provider -> more.test(credible(provider, isPrivate)));
+            }
+        });
+    }
+
+    private int send(Request request, RouterBackoff backoff, ResponseReader reader) throws IOException {
         try {
             long begun = backoff.begin();
             int status;
             try {
-                status = request(path, more);
+                status = exchange(request, reader);
             } catch (IOException e) {
                 backoff.failed(begun);
                 throw e;
@@ -130,29 +188,35 @@ final class DelegatedRouter {
             if (isRefusal(status)) {
                 throw new IOException("it responded with status " + status);
             }
+            return status;
         } catch (IOException e) {
             throw new IOException("delegated router " + endpoint + ": " + e.getMessage(), e);
         }
     }
 
     /** Returns the status of a router that works; 404 and 501 mean that it has no records, or none of this kind. */
-    private int request(String path, Predicate<Provider> more) throws IOException {
-        HttpURLConnection connection = OutboundHttp.of(endpoint + path, "application/x-ndjson, application/json;q=0.9");
+    private int exchange(Request request, ResponseReader reader) throws IOException {
+        HttpURLConnection connection = OutboundHttp.of(endpoint + request.path, request.mediaType);
         open.add(connection);
         try {
+            byte[] body = request.body;
+            if (body != null) {
+                connection.setRequestMethod("PUT");
+                connection.setRequestProperty("Content-Type", request.mediaType);
+                connection.setDoOutput(true);
+                try (OutputStream out = connection.getOutputStream()) {
+                    out.write(body);
+                }
+            }
             int status = connection.getResponseCode();
             if (status == HttpURLConnection.HTTP_OK) {
-                boolean isPrivate = !PublicNetwork.contains(InetAddress.getByName(endpoint.getHost()));
-                try (InputStream body = new Limited(connection.getInputStream())) {
-                    RouterRecords.read(body, provider -> more.test(credible(provider, isPrivate)));
-                }
+                reader.read(connection);
             } else if (status != HttpURLConnection.HTTP_NOT_FOUND
                     && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED
                     && !isRefusal(status)) {
                 if (status == TOO_MANY_REQUESTS || status == HttpURLConnection.HTTP_UNAVAILABLE) {
                     Duration wait = retryAfter(connection);
-                    providersBackoff.retryAfter(wait);
-                    peersBackoff.retryAfter(wait);
+                    List.of(providersBackoff, peersBackoff, ipnsBackoff).forEach(backoff -> backoff.retryAfter(wait));
                 }
                 String location = connection.getHeaderField("Location");
                 throw new IOException("it responded with status " + status

@@ -23,6 +23,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -65,6 +66,8 @@ public final class IpnsRecord {
     private final long sequence;
     private final long ttlNanos;
     private final Instant validUntil;
+    /** Parsed on first use, because a gateway asks for it with every request. A race only parses it twice. */
+    private @Nullable IpfsPath path;
 
     private IpnsRecord(PeerId name, byte[] bytes, IpnsEntry entry) {
         if (!(DagCbor.decode(entry.data) instanceof Map<?, ?> data)) {
@@ -222,6 +225,15 @@ public final class IpnsRecord {
      * @throws IllegalArgumentException if the value is not a path
      */
     public IpfsPath path() {
+        IpfsPath parsed = path;
+        if (parsed == null) {
+            parsed = pathOf(value);
+            path = parsed;
+        }
+        return parsed;
+    }
+
+    static IpfsPath pathOf(byte[] value) {
         if (value.length == 0) {
             return IpfsPath.parse("/ipfs/bafkqaaa");
         }

@@ -170,6 +170,16 @@ public final class IpfsPath {
         return names;
     }
 
+    /** Returns this path followed by more segments, which are neither empty nor contain a slash. */
+    public IpfsPath append(List<String> more) {
+        if (more.isEmpty()) {
+            return this;
+        }
+        List<String> all = new ArrayList<>(names);
+        all.addAll(more);
+        return new IpfsPath(namespace, rootText, root, all);
+    }
+
     /** The CID if the path consists of nothing else, so that no block or name has to be looked up. */
     public Optional<Cid> bareCid() {
         return names.isEmpty() ? Optional.ofNullable(root) : Optional.empty();
