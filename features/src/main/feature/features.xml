@@ -379,8 +379,7 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.denylist/${project.version}</bundle>
   </feature>
   <feature name="pinion-acme" description="Certificates from an ACME server" version="${project.version}">
-    <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-api-server</feature>
     <feature>pinion-bouncycastle-pkix</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.acme/${project.version}</bundle>
   </feature>

@@ -16,6 +16,8 @@ package org.pinion.config.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.LoadedConfig;
@@ -25,12 +27,14 @@ import org.pinion.ipld.multiformats.Multiaddr;
 /** Finds the listen addresses that a libp2p host skips, so that {@code config check} can report them. Pure. */
 public final class UnsupportedListenAddresses {
     private static final String CLUSTER = "cluster";
+    private static final String EMBEDDED = "ipfs_connector.embedded";
+    private static final Set<String> SECURE_WEB_SOCKETS = Set.of("tcp/tls/ws", "tcp/wss");
 
     /** The key with the addresses of a host, by section. */
     private static final Map<String, String> KEYS = Map.of(
             CLUSTER,
             "listen_multiaddress",
-            "ipfs_connector.embedded",
+            EMBEDDED,
             "listen_multiaddresses",
             "api.restapi",
             "libp2p_listen_multiaddress",
@@ -51,6 +55,13 @@ public final class UnsupportedListenAddresses {
                 String start = section + "." + KEYS.get(section) + ": " + address;
                 if (section.equals(CLUSTER) && transport.equals(ListenAddresses.QUIC) && isPrivate) {
                     warnings.add(start + " is ignored, because QUIC does not work with cluster.secret");
+                } else if (needsCertificate(section, address)) {
+                    if (!hasCertificate(loaded, section)) {
+                        warnings.add(start
+                                + " is ignored without a certificate; set ssl_acme, or ssl_cert_file and ssl_key_file");
+                    } else if (loaded.values(section).text("host_name").isEmpty()) {
+                        warnings.add(start + " is not announced; set host_name to the name in the certificate");
+                    }
                 } else if (!ListenAddresses.isSupported(address) && !isWrittenByInit(section, transport)) {
                     warnings.add(start + " is not supported and is ignored; " + SUPPORTED);
                 }
@@ -64,12 +75,24 @@ public final class UnsupportedListenAddresses {
         List<String> faults = new ArrayList<>();
         for (String section : hosts(selection)) {
             List<Multiaddr> addresses = addresses(loaded, section);
-            if (!addresses.isEmpty() && addresses.stream().noneMatch(ListenAddresses::isSupported)) {
+            Predicate<Multiaddr> supported = address -> ListenAddresses.isSupported(address)
+                    || (needsCertificate(section, address) && hasCertificate(loaded, section));
+            if (!addresses.isEmpty() && addresses.stream().noneMatch(supported)) {
                 faults.add(loaded.origin() + ": " + section + "." + KEYS.get(section) + ": none of " + addresses
                         + " is supported; " + SUPPORTED);
             }
         }
         return faults;
+    }
+
+    /** Only the embedded node serves TLS below a WebSocket. */
+    private static boolean needsCertificate(String section, Multiaddr address) {
+        return section.equals(EMBEDDED) && SECURE_WEB_SOCKETS.contains(ListenAddresses.transport(address));
+    }
+
+    private static boolean hasCertificate(LoadedConfig loaded, String section) {
+        return loaded.values(section).bool("ssl_acme")
+                || !loaded.values(section).text("ssl_cert_file").isEmpty();
     }
 
     /** Every file that Pinion or the reference writes has an address of draft QUIC, which neither of them uses. */

@@ -83,7 +83,19 @@ public record HttpSettings(
      * @param certificate PEM file with the chain
      * @param key PEM file with the private key
      */
-    public record Tls(Path certificate, Path key) {}
+    public record Tls(Path certificate, Path key) {
+        private static final Path ACME_FILE = Path.of("pinion", "acme", "certificate.pem");
+
+        /** The file in which the peer with that folder keeps the certificate and key that it gets by ACME. */
+        public static Tls acme(Path peerFolder) {
+            return new Tls(peerFolder.resolve(ACME_FILE), peerFolder.resolve(ACME_FILE));
+        }
+
+        /** Whether this is the certificate from ACME, which does not exist until it has been issued. */
+        public boolean isAcme() {
+            return certificate.endsWith(ACME_FILE);
+        }
+    }
 
     /**
      * A libp2p host that serves one API under {@code /libp2p-http}, in no private network.

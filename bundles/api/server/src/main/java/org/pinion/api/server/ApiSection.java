@@ -110,7 +110,9 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
 
     private Optional<HttpSettings.Tls> tls(String certificate, String key) {
         if (certificate.isEmpty() && key.isEmpty()) {
-            return Optional.empty();
+            return Boolean.parseBoolean(text("ssl.acme"))
+                    ? Optional.of(HttpSettings.Tls.acme(folder))
+                    : Optional.empty();
         }
         return Optional.of(new HttpSettings.Tls(folder.resolve(certificate), folder.resolve(key)));
     }

@@ -36,6 +36,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
 import org.pinion.ipfsconnector.embedded.gc.NodeGc;
+import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.Peering;
@@ -66,6 +67,7 @@ import org.pinion.spi.RepoStat;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
@@ -158,6 +160,7 @@ public final class EmbeddedIpfs
     private final InformerTicks ticks;
     private final Executors executors;
     private final IpfsNetwork network;
+    private final @Nullable BrowserAccess browsers;
     private final LastingProblem unreachable;
     private final Workers pinners;
     private final Workers putters;
@@ -193,9 +196,10 @@ public final class EmbeddedIpfs
         sizes = parts.of(SizeRecorder.class);
         repos = new CurrentRepo(parts.of(Datastore.class), this::open);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
+        BrowserAccess.Settings forBrowsers = BrowserAccess.Settings.of(SectionValues.of(properties), folder.root());
         try {
             network = IpfsNetwork.open(
-                    settings.network(),
+                    settings.network(forBrowsers.listen()),
                     folder.own().resolve("ipfs").resolve("key"),
                     new IpfsNetwork.Parts(
                             hosts,
@@ -204,6 +208,13 @@ public final class EmbeddedIpfs
                             executors),
                     this::blocksOrNull);
         } catch (RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+        try {
+            browsers = forBrowsers.isUsed() ? network.serveBrowsers(forBrowsers, parts, executors) : null;
+        } catch (RuntimeException e) {
+            network.close();
             parts.close();
             throw e;
         }
@@ -234,6 +245,9 @@ public final class EmbeddedIpfs
         push.close();
         peering.close();
         routes.close();
+        if (browsers != null) {
+            browsers.close();
+        }
         network.close();
         parts.close();
     }
@@ -410,6 +424,7 @@ public final class EmbeddedIpfs
         List<Problem> all = new ArrayList<>(
                 unreachable.look(reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
         all.addAll(routes.problems());
+        all.addAll(browsers == null ? List.of() : browsers.problems());
         NodeRepo storage = repoOrNull();
         if (storage != null) {
             all.addAll(storage.blocks().problems());

@@ -63,8 +63,11 @@ record EmbeddedSettings(
         peers = List.copyOf(peers);
     }
 
-    IpfsNetwork.Options network() {
-        return new IpfsNetwork.Options(listen, announce, routing, portMapping);
+    /** The options of the host, without the listen addresses that need a certificate. */
+    IpfsNetwork.Options network(List<Multiaddr> withTls) {
+        List<Multiaddr> plain =
+                listen.stream().filter(address -> !withTls.contains(address)).toList();
+        return new IpfsNetwork.Options(plain, announce, routing, portMapping);
     }
 
     /** Reads the component's properties. */

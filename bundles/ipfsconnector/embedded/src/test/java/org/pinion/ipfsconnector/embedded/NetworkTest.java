@@ -108,7 +108,7 @@ class NetworkTest {
         };
         IpfsNetwork network = IpfsNetwork.open(
                 EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section))
-                        .network(),
+                        .network(List.of()),
                 folder.resolve("key"),
                 new IpfsNetwork.Parts(hosts, load(BlockExchanges.class), load(Routings.class), executors),
                 () -> null);

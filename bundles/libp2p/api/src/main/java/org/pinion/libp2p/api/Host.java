@@ -13,11 +13,15 @@
  */
 package org.pinion.libp2p.api;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 
@@ -86,6 +90,21 @@ public interface Host extends Identity, Dialer, AutoCloseable {
     default List<NetworkHistogram> histograms() {
         return List.of();
     }
+
+    /**
+     * Also listens on {@code /tls/ws} addresses, at which browsers can connect. They are not announced, because a certificate is valid
+     * for a name; see {@link #alsoAnnounce}. Blocks until they are bound.
+     *
+     * @param certificate gives the TLS context for each connection without blocking; while it gives null, connections are refused
+     * @throws IOException if this host cannot serve TLS, or is left without any address
+     */
+    default void listenWithTls(List<Multiaddr> addresses, Supplier<@Nullable SSLContext> certificate)
+            throws IOException {
+        throw new IOException("this libp2p host cannot listen on " + addresses);
+    }
+
+    /** Announces these addresses beside the host's own, in place of those of an earlier call. Ignored by hosts that cannot. */
+    default void alsoAnnounce(List<Multiaddr> addresses) {}
 
     /** Admits guests and connects as one; empty if this host does not support that. */
     default Optional<GuestAccess> guests() {

@@ -29,6 +29,7 @@ final class Announced {
     private final List<Multiaddr> noAnnounce;
     private final Supplier<List<Multiaddr>> bound;
     private final Supplier<List<Multiaddr>> observed;
+    private List<Multiaddr> appended = List.of();
     private List<Multiaddr> known = List.of();
     private long knownNanos;
 
@@ -48,6 +49,13 @@ final class Announced {
         known = List.of();
     }
 
+    /** Sets the addresses that are announced in any case, and returns whether they changed. */
+    synchronized boolean append(List<Multiaddr> addresses) {
+        boolean differs = !appended.equals(addresses);
+        appended = List.copyOf(addresses);
+        return differs;
+    }
+
     synchronized List<Multiaddr> addresses() {
         long now = System.nanoTime();
         if (known.isEmpty() || now - knownNanos > KEEP_NANOS) {
@@ -55,7 +63,11 @@ final class Announced {
             if (announce.isEmpty()) {
                 all.addAll(Addresses.expand(bound.get()));
                 all.addAll(observed.get());
+                // No certificate is valid for a bare IP address, so a dial would fail. That of a relay is the relay's
+                // own.
+                all.removeIf(address -> address.has("tls") && !Addresses.isRelayed(address));
             }
+            all.addAll(appended);
             announce.forEach(address -> all.add(address.withoutPeerId()));
             all.removeIf(this::isHidden);
             known = List.copyOf(all);

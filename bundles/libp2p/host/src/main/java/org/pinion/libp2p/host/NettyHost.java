@@ -30,6 +30,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PublicKey;
@@ -178,6 +181,19 @@ final class NettyHost implements Host {
     @Override
     public void relay(boolean wanted) {
         reaching.relay(wanted);
+    }
+
+    @Override
+    public void listenWithTls(List<Multiaddr> addresses, Supplier<@Nullable SSLContext> certificate)
+            throws IOException {
+        listeners.bindWithTls(addresses, certificate);
+    }
+
+    @Override
+    public void alsoAnnounce(List<Multiaddr> addresses) {
+        if (announced.append(addresses)) {
+            addressesChanged();
+        }
     }
 
     @Override

@@ -74,6 +74,17 @@ final class PemFiles {
         }
     }
 
+    /** A key store without a certificate. */
+    static KeyStore emptyKeyStore() throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            return store;
+        } catch (GeneralSecurityException e) {
+            throw failed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private static boolean belongTogether(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
         if (!key.getAlgorithm().equals(certified.getAlgorithm())) {
             return false;

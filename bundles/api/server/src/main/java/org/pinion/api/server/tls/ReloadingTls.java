@@ -16,8 +16,6 @@ package org.pinion.api.server.tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.pinion.spi.http.HttpSettings;
@@ -34,18 +32,19 @@ public final class ReloadingTls extends SslContextFactory.Server {
 
     private final String api;
     private final HttpSettings.Tls files;
-    private Stamp used;
+    private FileStamp used;
 
     /**
-     * Reads the files.
+     * Reads the files. Until a certificate from ACME has been issued, handshakes fail.
      *
      * @throws IOException if they cannot be used; the message names the file
      */
     public ReloadingTls(String api, HttpSettings.Tls files) throws IOException {
         this.api = api;
         this.files = files;
-        this.used = Stamp.of(files);
-        setKeyStore(PemFiles.keyStore(files, PASSWORD));
+        this.used = FileStamp.of(files);
+        boolean notIssued = files.isAcme() && Files.notExists(files.certificate());
+        setKeyStore(notIssued ? PemFiles.emptyKeyStore() : PemFiles.keyStore(files, PASSWORD));
         setKeyStorePassword(new String(PASSWORD));
         setIncludeProtocols("TLSv1.2", "TLSv1.3");
         setSniRequired(false);
@@ -65,7 +64,7 @@ public final class ReloadingTls extends SslContextFactory.Server {
 
     private void refresh() {
         synchronized (files) {
-            Stamp seen = Stamp.of(files);
+            FileStamp seen = FileStamp.of(files);
             if (seen.equals(used)) {
                 return;
             }
@@ -76,30 +75,6 @@ public final class ReloadingTls extends SslContextFactory.Server {
                 LOG.info("api={} TLS certificate read again from {}", api, files.certificate());
             } catch (Exception e) {
                 LOG.error("api={} keeps its TLS certificate, the new files cannot be used: {}", api, e.getMessage());
-            }
-        }
-    }
-
-    /** The modification times and sizes by which a change of the files is detected. */
-    private record Stamp(FileTime certificate, long certificateBytes, FileTime key, long keyBytes) {
-        static Stamp of(HttpSettings.Tls files) {
-            return new Stamp(
-                    time(files.certificate()), size(files.certificate()), time(files.key()), size(files.key()));
-        }
-
-        private static FileTime time(Path file) {
-            try {
-                return Files.getLastModifiedTime(file);
-            } catch (IOException absent) {
-                return FileTime.fromMillis(0);
-            }
-        }
-
-        private static long size(Path file) {
-            try {
-                return Files.size(file);
-            } catch (IOException absent) {
-                return -1;
             }
         }
     }

@@ -140,6 +140,28 @@ public final class IpfsNetwork implements AutoCloseable {
     public record Options(
             List<Multiaddr> listen, List<Multiaddr> announce, RoutingChoice routing, boolean portMapping) {}
 
+    /**
+     * Begins to serve browsers. The caller closes the result before the network.
+     *
+     * @throws ClusterException if the node is left without a listen address
+     */
+    public BrowserAccess serveBrowsers(
+            BrowserAccess.Settings settings, org.pinion.spi.part.Parts services, Executors executors) {
+        try {
+            return new BrowserAccess(settings, host, services, executors);
+        } catch (IOException e) {
+            throw cannotListen(settings.listen(), e);
+        }
+    }
+
+    private static ClusterException cannotListen(List<Multiaddr> addresses, IOException cause) {
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE,
+                "ipfs_connector.embedded: cannot listen on listen_multiaddresses " + addresses + ": "
+                        + cause.getMessage() + "; stop what uses the port, or change the section",
+                cause);
+    }
+
     /** Whether other nodes can reach this one, and at which addresses. */
     public Reach reach() {
         return Reach.of(Reach.State.valueOf(host.reachability().name()), host.addresses(), PublicNetwork::contains);
@@ -181,11 +203,7 @@ public final class IpfsNetwork implements AutoCloseable {
         try {
             host = parts.hosts().open(wanted);
         } catch (IOException e) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE,
-                    "ipfs_connector.embedded: cannot listen on listen_multiaddresses " + settings.listen() + ": "
-                            + e.getMessage() + "; stop what uses the port, or change the section",
-                    e);
+            throw cannotListen(settings.listen(), e);
         }
         try {
             BlockExchange exchange =

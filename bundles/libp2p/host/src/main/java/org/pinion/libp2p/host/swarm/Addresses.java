@@ -152,6 +152,8 @@ public final class Addresses {
     /** What is at the end of the address of a WebSocket. */
     static final Multiaddr WEB_SOCKET = Multiaddr.parse("/ws");
 
+    private static final Multiaddr SECURE_WEB_SOCKET = Multiaddr.parse("/tls/ws");
+
     /** The multiaddress of a socket that may carry a WebSocket. */
     static Multiaddr of(InetSocketAddress socket, boolean webSocket) {
         return webSocket ? of(socket).append(WEB_SOCKET) : of(socket);
@@ -179,6 +181,9 @@ public final class Addresses {
 
     /** The address of another socket for the same transport as {@code listen}. */
     public static Multiaddr like(Multiaddr listen, InetSocketAddress socket) {
+        if (target(listen).filter(Target::tls).isPresent()) {
+            return of(socket).append(SECURE_WEB_SOCKET);
+        }
         return quicTarget(listen).isPresent() ? quic(socket) : of(socket, listen.has("ws"));
     }
 

@@ -38,11 +38,14 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.ListenSocket;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
 import org.pinion.libp2p.host.swarm.Addresses.Target;
+import org.pinion.libp2p.host.websocket.HttpsServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +88,8 @@ public final class Listeners {
     private final OwnPorts ports = new OwnPorts();
     /** Why there is no QUIC; empty while nobody has asked, or when there is. */
     private String quicMissing = "";
+    /** Null unless there are {@code /tls/ws} listeners. */
+    private volatile @Nullable Supplier<@Nullable SSLContext> certificate;
 
     /** With somebody who hears of every inbound connection whose set-up failed; on an event loop. */
     public Listeners(
@@ -109,9 +114,19 @@ public final class Listeners {
     /** A connection of somebody, before its set-up. */
     private record Inbound(Channel channel, InetSocketAddress socket, Multiaddr remote, AtomicInteger handshakes) {}
 
-    private void accept(Channel channel, boolean webSocket) {
+    private void accept(Channel channel, Multiaddr listen) {
         InetSocketAddress socket = (InetSocketAddress) channel.remoteAddress();
-        Multiaddr remote = Addresses.of(socket, webSocket);
+        Multiaddr remote = Addresses.like(listen, socket);
+        if (remote.has("tls")) {
+            Supplier<@Nullable SSLContext> source = certificate;
+            SSLContext context = source == null ? null : source.get();
+            if (context == null) {
+                LOG.debug("closing an inbound connection of {}: there is no TLS certificate yet", socket);
+                channel.close();
+                return;
+            }
+            channel.pipeline().addLast("https", HttpsServer.handler(context));
+        }
         accept(
                 new Inbound(channel, socket, remote, handshakes),
                 () -> upgrader.inbound(channel, remote, handshakeTimeout));
@@ -191,7 +206,7 @@ public final class Listeners {
             Optional<Target> quic = Addresses.quicTarget(address);
             if (Addresses.target(address)
                     .or(() -> quic)
-                    .filter(Listeners::isPossible)
+                    .filter(this::isPossible)
                     .isEmpty()) {
                 failures.add(address + ": " + UNSUPPORTED);
                 unsupported.add(address);
@@ -214,6 +229,12 @@ public final class Listeners {
                 LOG.warn("not listening on {}: {}", address, UNSUPPORTED);
             }
         }
+    }
+
+    /** As {@link #bind(List)}, for {@code /tls/ws} addresses; see {@link org.pinion.libp2p.api.Host#listenWithTls}. */
+    public void bindWithTls(List<Multiaddr> addresses, Supplier<@Nullable SSLContext> source) throws IOException {
+        certificate = source;
+        bind(addresses);
     }
 
     /** The library is loaded for the first address that needs it; without it the host goes on, and says so once. */
@@ -240,8 +261,8 @@ public final class Listeners {
             synchronized (this) {
                 channels.put(bound.channel(), socket);
             }
-            if (Addresses.target(socket.bind()).isPresent()) {
-                // QUIC has its own way to share a port
+            if (Addresses.target(socket.bind()).filter(target -> !target.tls()).isPresent()) {
+                // QUIC has its own way to share a port, and others must not take a TLS port for a plain one
                 ports.share(bound.channel(), socket);
             }
             return;
@@ -254,8 +275,8 @@ public final class Listeners {
         ListenSocket.of(others).forEach(other -> open(other, failures));
     }
 
-    private static boolean isPossible(Target target) {
-        return !target.isName() && !target.tls();
+    private boolean isPossible(Target target) {
+        return !target.isName() && (!target.tls() || certificate != null);
     }
 
     private ChannelFuture bind(ListenSocket socket) {
@@ -277,9 +298,7 @@ public final class Listeners {
                     @Override
                     protected void initChannel(Channel channel) {
                         InetAddress local = ((InetSocketAddress) channel.localAddress()).getAddress();
-                        socket.at(local)
-                                .flatMap(Addresses::target)
-                                .ifPresentOrElse(at -> accept(channel, at.webSocket()), channel::close);
+                        socket.at(local).ifPresentOrElse(at -> accept(channel, at), channel::close);
                     }
                 })
                 .bind(target.host(), target.port());

@@ -102,7 +102,8 @@ final class Upgrade {
 
     private void addWebSocket(ChannelPipeline pipeline, Multiaddr address) {
         Addresses.Target target = Addresses.target(address).orElseThrow();
-        if (target.tlsName() != null) {
+        // A listener has added its side of TLS already.
+        if (target.tlsName() != null && expected.isPresent()) {
             step = "the TLS handshake of the WebSocket";
             try {
                 pipeline.addBefore(GUARD, "https", HttpsClient.handler(target.tlsName(), target.port()));

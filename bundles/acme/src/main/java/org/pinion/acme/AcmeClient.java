@@ -1,0 +1,156 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.acme;
+
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Reader;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.tls.SystemTrust;
+import org.shredzone.acme4j.Account;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Order;
+import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.connector.HttpConnector;
+import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.provider.GenericAcmeProvider;
+import org.shredzone.acme4j.util.KeyPairUtils;
+
+/**
+ * Orders a certificate with the challenge HTTP-01. Blocks; for one thread at a time.
+ *
+ * @spec RFC 8555
+ */
+final class AcmeClient {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    /** For each validation, and for the issuance. */
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final int ACCOUNT_KEY_BITS = 2048;
+
+    private final AcmeSettings settings;
+    private final Path accountKeyFile;
+    private final CertificateFile file;
+    private final Challenges challenges;
+
+    AcmeClient(AcmeSettings settings, Path accountKeyFile, CertificateFile file, Challenges challenges) {
+        this.settings = settings;
+        this.accountKeyFile = accountKeyFile;
+        this.file = file;
+        this.challenges = challenges;
+    }
+
+    /** Orders a certificate for a new key, and stores both. */
+    void order() throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+        Order order = account().newOrder().domains(settings.hostNames()).create();
+        for (Authorization authorization : order.getAuthorizations()) {
+            if (authorization.getStatus() != Status.VALID) {
+                validate(authorization);
+            }
+        }
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        KeyPair key = generator.generateKeyPair();
+        order.waitUntilReady(STEP_TIMEOUT);
+        order.execute(key);
+        if (order.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
+            throw new AcmeException("the order was refused: " + reason(order.getError()));
+        }
+        file.write(settings.directory(), order.getCertificate(), key.getPrivate());
+    }
+
+    /** The server returns the existing account for a key that it knows. */
+    private Account account() throws AcmeException, IOException, GeneralSecurityException {
+        Session session =
+                new Session(settings.directory(), new SystemTrustProvider(SystemTrust.context(System.getenv())));
+        session.networkSettings().setTimeout(REQUEST_TIMEOUT);
+        AccountBuilder builder = new AccountBuilder().agreeToTermsOfService().useKeyPair(accountKey());
+        if (!settings.email().isEmpty()) {
+            builder.addEmail(settings.email());
+        }
+        return builder.create(session);
+    }
+
+    private KeyPair accountKey() throws IOException {
+        if (Files.notExists(accountKeyFile)) {
+            DurableFiles.createDirectories(Objects.requireNonNull(accountKeyFile.getParent()));
+            KeyPair key = KeyPairUtils.createKeyPair(ACCOUNT_KEY_BITS);
+            DurableFiles.replacePrivately(
+                    accountKeyFile,
+                    out -> KeyPairUtils.writeKeyPair(key, new OutputStreamWriter(out, StandardCharsets.US_ASCII)));
+        }
+        try (Reader reader = Files.newBufferedReader(accountKeyFile, StandardCharsets.US_ASCII)) {
+            return KeyPairUtils.readKeyPair(reader);
+        } catch (IOException | RuntimeException e) {
+            throw new IOException(accountKeyFile + " is unreadable; delete it to create a new account", e);
+        }
+    }
+
+    private void validate(Authorization authorization) throws AcmeException, InterruptedException {
+        String name = authorization.getIdentifier().getValue();
+        Http01Challenge challenge = authorization
+                .findChallenge(Http01Challenge.class)
+                .orElseThrow(() -> new AcmeException("the server does not offer the challenge HTTP-01 for " + name));
+        challenges.offer(challenge.getToken(), challenge.getAuthorization());
+        try {
+            challenge.trigger();
+            if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
+                throw new AcmeException("it could not validate " + name + " (" + reason(challenge.getError())
+                        + "); that name must lead to the listener of api.acme on port 80");
+            }
+        } finally {
+            challenges.withdraw(challenge.getToken());
+        }
+    }
+
+    private static String reason(Optional<Problem> error) {
+        return error.map(Problem::toString).orElse("no reason was given");
+    }
+
+    /** Trusts the system's authorities and {@code SSL_CERT_FILE} too, as a private ACME server needs. */
+    private static final class SystemTrustProvider extends GenericAcmeProvider {
+        private final SSLContext trust;
+
+        SystemTrustProvider(SSLContext trust) {
+            this.trust = trust;
+        }
+
+        @Override
+        protected HttpConnector createHttpConnector(NetworkSettings network) {
+            return new HttpConnector(network) {
+                @Override
+                public HttpClient.Builder createClientBuilder() {
+                    return super.createClientBuilder().sslContext(trust);
+                }
+            };
+        }
+    }
+}

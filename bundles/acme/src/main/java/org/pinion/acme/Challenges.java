@@ -1,0 +1,105 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.acme;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.query.QueryHandler;
+
+/**
+ * The responses to open challenges. When a name leads to several peers, the certificate authority may ask any of them, so a peer
+ * that does not know a token asks the others. Any thread.
+ */
+final class Challenges implements QueryHandler {
+    private static final String QUERY = "acme.challenge";
+    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{22,128}");
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
+    /** Anybody can send tokens, and each lookup is a call to every member. */
+    private static final int MAX_LOOKUPS = 8;
+
+    private final Map<String, String> open = new ConcurrentHashMap<>();
+    private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
+    private final Part<PeerNames> names;
+    private final Part<PeerQueries> queries;
+
+    Challenges(Part<PeerNames> names, Part<PeerQueries> queries) {
+        this.names = names;
+        this.queries = queries;
+    }
+
+    void offer(String token, String response) {
+        open.put(token, response);
+    }
+
+    void withdraw(String token) {
+        open.remove(token);
+    }
+
+    /** The response of this peer or another; empty if there is none. Does not block and does not fail. */
+    CompletionStage<String> find(String token) {
+        String own = open.get(token);
+        PeerNames members = names.now();
+        PeerQueries calls = queries.now();
+        if (own != null
+                || members == null
+                || calls == null
+                || !TOKEN.matcher(token).matches()) {
+            return CompletableFuture.completedFuture(own == null ? "" : own);
+        }
+        // Only trusted peers are asked: another could have a certificate issued to its own account.
+        List<PeerId> trusted = members.live().stream()
+                .filter(PeerNames.Member::writes)
+                .map(PeerNames.Member::peer)
+                .toList();
+        if (!lookups.tryAcquire()) {
+            return CompletableFuture.completedFuture("");
+        }
+        CompletableFuture<String> found = new CompletableFuture<>();
+        CompletableFuture<?>[] answers = trusted.stream()
+                .map(peer -> calls.call(peer, QUERY, Map.of("token", token), QUERY_TIMEOUT)
+                        .thenAccept(answer -> {
+                            if (answer.get("response") instanceof String response) {
+                                found.complete(response);
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(answers).whenComplete((done, failure) -> {
+            lookups.release();
+            found.complete("");
+        });
+        return found;
+    }
+
+    @Override
+    public String name() {
+        return QUERY;
+    }
+
+    @Override
+    public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
+        String response = open.get(String.valueOf(request.get("token")));
+        return response == null ? Cursor.empty() : Cursor.of(List.of(Map.<String, Object>of("response", response)));
+    }
+}
