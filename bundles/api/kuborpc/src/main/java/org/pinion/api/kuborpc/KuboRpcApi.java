@@ -249,7 +249,8 @@ public final class KuboRpcApi implements HttpApi {
 
     private void answer(Exchange exchange, Command command, @Nullable String segment) throws IOException {
         try {
-            KuboCall call = new KuboCall(exchange, command.name(), given, node, executors);
+            KuboCall call = new KuboCall(
+                    exchange, command.name(), segment == null ? List.of() : List.of(segment), node, executors);
             if (!userCommands.run(call, command.name(), segment)) {
                 command.handler().run(call);
             }

@@ -153,8 +153,8 @@ public enum KeyFormat {
             // PKCS #8 names the curve outside the SEC1 structure, and libp2p inside it.
             ECPrivateKey inner = ECPrivateKey.getInstance(info.parsePrivateKey());
             BigInteger secret = inner.getKey();
-            int bits = ASN1OctetString.getInstance(
-                                    ASN1Sequence.getInstance(info.parsePrivateKey()).getObjectAt(1))
+            int bits = ASN1OctetString.getInstance(ASN1Sequence.getInstance(info.parsePrivateKey())
+                                    .getObjectAt(1))
                             .getOctets()
                             .length
                     * Byte.SIZE;
