@@ -227,7 +227,8 @@ public final class PeerInitializer {
     /** A file for Kubo gets no maintenance sections, so that it stays like the one that IPFS Cluster writes. */
     private void applyEmbeddedDefaults() {
         for (Section section : schema.sections()) {
-            if (section.type().equals(Schema.MAINTENANCE) && !section.keys().isEmpty()) {
+            if (Schema.runsByDefault(section.type(), section.name())
+                    && !section.keys().isEmpty()) {
                 sections.put(section.label(), section.defaults());
             }
             SettingValues values = sections.get(section.label());

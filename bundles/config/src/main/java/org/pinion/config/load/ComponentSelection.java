@@ -122,7 +122,7 @@ public final class ComponentSelection {
         connector();
         addRemainingSections();
         loaded.schema().sections().stream()
-                .filter(section -> section.type().equals(Schema.MAINTENANCE))
+                .filter(section -> Schema.runsByDefault(section.type(), section.name()))
                 .forEach(section -> add(section.label()));
         if (active.values().stream().noneMatch(section -> section.type().equals("informer"))
                 && !loaded.isFaulty("informer")) {

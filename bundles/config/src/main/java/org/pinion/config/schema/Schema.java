@@ -44,9 +44,6 @@ public final class Schema {
     /** The types of which several components run at once. */
     public static final Set<String> MANY = Set.of("api", "access", "informer", "maintenance", "observations");
 
-    /** The type whose declared sections run with their defaults even if the file lacks them, as earlier files do. */
-    public static final String MAINTENANCE = "maintenance";
-
     /** The section {@code cluster}. This bundle declares it, because it reads the secret and the identity from it. */
     public static final Section CLUSTER = clusterSection();
 
@@ -59,6 +56,11 @@ public final class Schema {
                         .thenComparing(Section::name))
                 .forEach(section -> sections.put(section.label(), section));
         this.problems = List.copyOf(problems);
+    }
+
+    /** Whether a declared section runs with its defaults even if the file lacks it, as earlier files do. */
+    public static boolean runsByDefault(String type, String name) {
+        return type.equals("maintenance") || (type.equals("access") && name.equals("audit"));
     }
 
     private static Section clusterSection() {

@@ -112,7 +112,7 @@ final class SectionParser {
                 name,
                 section.text("description", ""),
                 List.copyOf(keys.values()),
-                section.choice("environment", ENVIRONMENT, "if_present") || type.equals(Schema.MAINTENANCE),
+                section.choice("environment", ENVIRONMENT, "if_present") || Schema.runsByDefault(type, name),
                 List.copyOf(checks),
                 source.bundle(),
                 source.origin());

@@ -27,6 +27,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.pinion.cli.shell.transport.InProcessTransport;
 import org.pinion.client.catalogue.ContributedCommand;
+import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -58,7 +59,7 @@ public final class ClusterCommands {
                 registry,
                 new CommandContext(
                         () -> new BundleServices(context),
-                        () -> new InProcessTransport(endpoints, workers),
+                        () -> new InProcessTransport(endpoints, parts.of(AuditLog.class), workers),
                         executors.clock()));
         filters.forEach(registry::register);
     }

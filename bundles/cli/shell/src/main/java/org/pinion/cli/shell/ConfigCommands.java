@@ -13,6 +13,7 @@
  */
 package org.pinion.cli.shell;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,8 +64,7 @@ final class ConfigCommands {
                         """,
                         List.of(Example.of("{} pintracker map", "another implementation in the place of a component")),
                         List.of(),
-                        call -> call.print(
-                                call.service(LiveConfig.class).swap(call.argument(0), call.argument(1)) + "\n")),
+                        ConfigCommands::swap),
                 new Command<>(
                         "config-show",
                         List.of(Argument.perhaps("section", Source.CONFIG_SECTION)),
@@ -103,7 +103,7 @@ final class ConfigCommands {
                         "Keys that nobody knows are kept, and the old file stays beside it as a copy.",
                         List.of(Example.of("{}", "writes what runs to service.json")),
                         List.of(),
-                        call -> call.print(call.service(LiveConfig.class).save() + "\n")),
+                        ConfigCommands::save),
                 new Command<>(
                         "config-reload",
                         List.of(),
@@ -118,20 +118,37 @@ final class ConfigCommands {
                         ConfigCommands::reload));
     }
 
-    private static void reload(ShellCall call) {
-        call.print(TextRenderer.lines(
-                call.flag("discard")
-                        ? call.service(ConfigReset.class).reset()
-                        : call.service(LiveConfig.class).reload()));
+    private static void swap(ShellCall call) throws IOException {
+        LiveConfig config = call.service(LiveConfig.class);
+        String type = call.argument(0);
+        String implementation = call.argument(1);
+        call.print(
+                ConfigAudit.recorded(call, "Swap", type + "=" + implementation, () -> config.swap(type, implementation))
+                        + "\n");
     }
 
-    private static void set(ShellCall call) {
+    private static void save(ShellCall call) throws IOException {
+        call.print(ConfigAudit.recorded(call, "ConfigSave", "", call.service(LiveConfig.class)::save) + "\n");
+    }
+
+    private static void reload(ShellCall call) throws IOException {
+        call.print(TextRenderer.lines(
+                call.flag("discard")
+                        ? ConfigAudit.recorded(call, "ConfigReset", "", call.service(ConfigReset.class)::reset)
+                        : ConfigAudit.recorded(call, "ConfigReload", "", call.service(LiveConfig.class)::reload)));
+    }
+
+    private static void set(ShellCall call) throws IOException {
         if (call.arguments().size() < 2) {
             throw ShellFailure.usage("cluster:config-set needs a key and a value; see cluster:config-set --help");
         }
         String value =
                 String.join(" ", call.arguments().subList(1, call.arguments().size()));
-        call.print(call.service(LiveConfig.class).set(call.argument(0), value) + "\n");
+        LiveConfig config = call.service(LiveConfig.class);
+        String key = call.argument(0);
+        call.print(ConfigAudit.recorded(
+                        call, "ConfigSet", ConfigAudit.setting(call, key, value), () -> config.set(key, value))
+                + "\n");
     }
 
     private static void components(ShellCall call) {

@@ -14,6 +14,7 @@
 package org.pinion.cli.shell;
 
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ClusterClient;
@@ -54,6 +55,11 @@ final class ShellCall extends ClientRun {
 
     <T> T service(Class<T> type) {
         return services.get(type);
+    }
+
+    /** A service that the command can do without. */
+    <T> Optional<T> optionalService(Class<T> type) {
+        return Optional.ofNullable(services.find(type));
     }
 
     @Override

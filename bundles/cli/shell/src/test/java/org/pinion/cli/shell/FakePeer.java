@@ -40,6 +40,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.EndpointRegistry;
@@ -174,7 +175,9 @@ final class FakePeer implements AutoCloseable {
 
     CommandContext context() {
         return new CommandContext(
-                Lookup::new, () -> new InProcessTransport(parts.of(EndpointRegistry.class), workers), () -> now);
+                Lookup::new,
+                () -> new InProcessTransport(parts.of(EndpointRegistry.class), parts.of(AuditLog.class), workers),
+                () -> now);
     }
 
     @Override

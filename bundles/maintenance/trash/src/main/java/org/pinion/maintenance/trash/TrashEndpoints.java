@@ -13,10 +13,8 @@
  */
 package org.pinion.maintenance.trash;
 
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.common.ReportTexts;
+import org.pinion.maintenance.common.TimeParameters;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
@@ -182,25 +180,10 @@ final class TrashEndpoints implements EndpointProvider {
 
     private TrashFilter filter(EndpointCall call) {
         return new TrashFilter(
-                time(call, "since", Long.MIN_VALUE), time(call, "until", Long.MAX_VALUE), call.text("name"), false);
-    }
-
-    private long time(EndpointCall call, String parameter, long ifMissing) {
-        String text = call.text(parameter);
-        if (text.isEmpty()) {
-            return ifMissing;
-        }
-        try {
-            return text.contains(":")
-                    ? OffsetDateTime.parse(text).toInstant().toEpochMilli()
-                    : clock.millis() - GoDuration.parse(text).abs().toMillis();
-        } catch (DateTimeException | IllegalArgumentException | ArithmeticException e) {
-            throw new ClusterException(
-                    ErrorCode.BAD_REQUEST,
-                    parameter + " = \"" + text + "\": must be a duration such as 30m or 2h, or a time such as"
-                            + " 2026-01-31T12:00:00Z",
-                    e);
-        }
+                TimeParameters.millis(call, "since", clock, Long.MIN_VALUE),
+                TimeParameters.millis(call, "until", clock, Long.MAX_VALUE),
+                call.text("name"),
+                false);
     }
 
     private Map<String, Object> list(EndpointCall call) {

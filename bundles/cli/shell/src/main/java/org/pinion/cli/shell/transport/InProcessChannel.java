@@ -24,8 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import org.pinion.client.Transport;
+import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.part.Part;
 
 /**
  * The client's side of one in-process request. Closing it cancels the request as a disconnect does: the handler's reads and
@@ -43,7 +45,7 @@ final class InProcessChannel implements Transport.Channel {
     }
 
     /** Reads the request and starts its handler, which may block this thread until the response is complete. */
-    void serve(EndpointRegistry endpoints) {
+    void serve(EndpointRegistry endpoints, Part<AuditLog> audit) {
         PipedExchange exchange;
         try {
             RequestReader reader = new RequestReader(request);
@@ -62,7 +64,12 @@ final class InProcessChannel implements Transport.Channel {
         CompletableFuture.completedStage(exchange)
                 .thenCompose(endpoints::dispatch)
                 .whenComplete((none, failure) -> {
-                    exchange.finish(failure);
+                    exchange.finish(failure, () -> {
+                        AuditLog log = audit.now();
+                        if (log != null) {
+                            RequestAudit.record(log, endpoints.endpoints(), exchange);
+                        }
+                    });
                     request.close();
                 });
     }

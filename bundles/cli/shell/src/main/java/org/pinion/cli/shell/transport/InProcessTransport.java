@@ -26,6 +26,8 @@ import org.pinion.client.Transport;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.AuditEntry;
+import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.part.Part;
@@ -39,6 +41,7 @@ public final class InProcessTransport implements Transport {
     private static final Multiaddr ADDRESS = Multiaddr.parse("/unix/in-process");
 
     private final Part<EndpointRegistry> endpoints;
+    private final Part<AuditLog> audit;
     private final Executor workers;
     private final List<FutureTask<?>> uploads = new CopyOnWriteArrayList<>();
 
@@ -47,9 +50,15 @@ public final class InProcessTransport implements Transport {
      *
      * @param workers runs the handlers and uploads, which block
      */
-    public InProcessTransport(Part<EndpointRegistry> endpoints, Executor workers) {
+    public InProcessTransport(Part<EndpointRegistry> endpoints, Part<AuditLog> audit, Executor workers) {
         this.endpoints = endpoints;
+        this.audit = audit;
         this.workers = workers;
+    }
+
+    /** An entry for a change that was made in the shell. */
+    public static AuditEntry auditEntry(String action, String target, int status, String message) {
+        return new AuditEntry(CALLER, "local", "shell", action, target, status, message);
     }
 
     /** A client on this transport. Closing it cancels its requests and uploads. */
@@ -87,7 +96,7 @@ public final class InProcessTransport implements Transport {
                     e);
         }
         InProcessChannel channel = new InProcessChannel(workers);
-        execute(() -> channel.serve(registry));
+        execute(() -> channel.serve(registry, audit));
         return channel;
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 
@@ -34,6 +35,7 @@ import org.pinion.spi.http.Exchange;
 final class PipedExchange implements Exchange {
     private static final String STREAM_ERROR = "X-Stream-Error";
     private static final int NO_CONTENT = 204;
+    private static final int BAD_REQUEST = 400;
     private static final int READ_BYTES = 64 << 10;
     private static final int MAX_ERROR_CHARS = 8192;
 
@@ -44,8 +46,19 @@ final class PipedExchange implements Exchange {
     private final CompletionStage<Void> abandoned;
     private int status = 200;
     private String error = "";
+    private String errorBody = "";
+    private String auditTarget = "";
     private boolean committed;
     private boolean finished;
+
+    /**
+     * How a request ended.
+     *
+     * @param status 500 if a stream failed after it began
+     * @param error the error response or the error of the stream; empty on success
+     * @param target what the handler named for the audit log; may be empty
+     */
+    record Ending(int status, String error, String target) {}
 
     /** @param abandoned completes when the client closes the connection */
     PipedExchange(
@@ -65,6 +78,18 @@ final class PipedExchange implements Exchange {
     @Override
     public Caller caller() {
         return InProcessTransport.CALLER;
+    }
+
+    @Override
+    public synchronized void auditTarget(String target) {
+        auditTarget = target;
+    }
+
+    synchronized Ending ending() {
+        return new Ending(
+                status < BAD_REQUEST && !error.isEmpty() ? ErrorCode.INTERNAL.httpStatus() : status,
+                error.isEmpty() ? errorBody : error,
+                auditTarget);
     }
 
     @Override
@@ -116,6 +141,9 @@ final class PipedExchange implements Exchange {
     @Override
     public synchronized CompletionStage<Void> write(ByteBuffer data) {
         int size = status == NO_CONTENT ? 0 : data.remaining();
+        if (status >= BAD_REQUEST && errorBody.isEmpty()) {
+            errorBody = StandardCharsets.UTF_8.decode(data.duplicate()).toString();
+        }
         // a chunk of size zero would end the response
         if (size == 0) {
             return response.write(bytes(commit()));
@@ -146,8 +174,12 @@ final class PipedExchange implements Exchange {
         return finished;
     }
 
-    /** Ends the response. A failure becomes an error response or, after the first write, the error trailer. */
-    synchronized void finish(@Nullable Throwable failure) {
+    /**
+     * Ends the response. A failure becomes an error response or, after the first write, the error trailer.
+     *
+     * @param beforeEnd runs when the {@link #ending} is known and the client still waits
+     */
+    synchronized void finish(@Nullable Throwable failure, Runnable beforeEnd) {
         finished = true;
         if (failure != null) {
             ClusterException cause = ClusterException.of(failure);
@@ -157,6 +189,7 @@ final class PipedExchange implements Exchange {
                 var unused = write(ByteBuffer.wrap(bytes(error)));
             }
         }
+        beforeEnd.run();
         String trailer =
                 error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)).replaceAll("[\r\n]+", " ");
         String end = status == NO_CONTENT ? "" : "0\r\n" + STREAM_ERROR + ": " + trailer + "\r\n\r\n";

@@ -1,0 +1,127 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.shell;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.CommandSessionListener;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.AuditEntry;
+import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/**
+ * Records Karaf's own commands that change the peer in the audit log. Karaf reports only whole lines, so each such command in
+ * a line gets the result of the line. Any thread.
+ */
+@Component(service = CommandSessionListener.class)
+public final class KarafCommandAudit implements CommandSessionListener {
+    private static final int OK = 200;
+    private static final int ACCEPTED = 202;
+
+    /** The changing commands by scope. Without a scope, the shell finds them by their name alone. */
+    private static final Map<String, Set<String>> CHANGES = Map.of(
+            "bundle", Set.of("install", "uninstall", "start", "stop", "restart", "update", "refresh", "watch"),
+            "feature",
+                    Set.of(
+                            "install",
+                            "uninstall",
+                            "start",
+                            "stop",
+                            "refresh",
+                            "repo-add",
+                            "repo-remove",
+                            "repo-refresh"),
+            "kar", Set.of("install", "uninstall"),
+            "scr", Set.of("enable", "disable"),
+            "config", Set.of("update", "delete", "install", "property-set", "property-append", "property-delete"),
+            "log", Set.of("set", "clear"),
+            "system", Set.of("shutdown", "start-level"));
+
+    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
+
+    private final Parts parts;
+    private final Part<AuditLog> audit;
+
+    /** Observes every session of this Karaf. */
+    @Activate
+    public KarafCommandAudit(BundleContext context) {
+        parts = new Parts(context);
+        audit = parts.of(AuditLog.class);
+    }
+
+    @Deactivate
+    void close() {
+        parts.close();
+    }
+
+    /** Stopping the log's own bundle or the peer can only be recorded beforehand. */
+    @Override
+    public void beforeExecute(CommandSession session, CharSequence line) {
+        record(line, ACCEPTED, KarafCommandAudit::mayStopTheLog);
+    }
+
+    @Override
+    public void afterExecute(CommandSession session, CharSequence line, Exception failure) {
+        record(line, ErrorCode.INTERNAL.httpStatus(), entry -> !mayStopTheLog(entry));
+    }
+
+    @Override
+    public void afterExecute(CommandSession session, CharSequence line, @Nullable Object result) {
+        record(line, OK, entry -> !mayStopTheLog(entry));
+    }
+
+    private static boolean mayStopTheLog(AuditEntry entry) {
+        return entry.action().endsWith("shutdown")
+                || (entry.target().contains("audit") && entry.action().matches(".*(stop|uninstall|disable)"));
+    }
+
+    private void record(CharSequence line, int status, Predicate<AuditEntry> wanted) {
+        AuditLog log = audit.now();
+        if (log != null) {
+            entries(line.toString(), status).stream().filter(wanted).forEach(log::record);
+        }
+    }
+
+    /** The arguments of {@code config:*} and quoted ones are left out, because they may be secrets. */
+    static List<AuditEntry> entries(String line, int status) {
+        List<AuditEntry> entries = new ArrayList<>();
+        for (String statement : QUOTED.matcher(line).replaceAll("...").split("[;|&\\n{}()]", -1)) {
+            String[] words = statement.strip().split("\\s+", 2);
+            String[] name = words[0].split(":", 2);
+            String arguments = words.length > 1 ? words[1] : "";
+            boolean changes = name.length == 2
+                    ? CHANGES.getOrDefault(name[0], Set.of()).contains(name[1])
+                    : CHANGES.values().stream().anyMatch(names -> names.contains(name[0]));
+            if (changes && !arguments.contains("--help")) {
+                boolean secret = name[0].equals("config") || name[0].startsWith("property-");
+                entries.add(InProcessTransport.auditEntry(
+                        words[0], secret ? "" : arguments, status, status < 400 ? "" : "the shell showed the reason"));
+            }
+        }
+        return entries;
+    }
+}
