@@ -174,6 +174,7 @@
     <selenium.version>4.53.0</selenium.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <standardwebhooks.version>1.1.1</standardwebhooks.version>
   </properties>
 
   <dependencyManagement>
@@ -781,6 +782,11 @@
         <groupId>org.apache.karaf.shell</groupId>
         <artifactId>org.apache.karaf.shell.core</artifactId>
         <version>${karaf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.standardwebhooks</groupId>
+        <artifactId>standardwebhooks</artifactId>
+        <version>${standardwebhooks.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

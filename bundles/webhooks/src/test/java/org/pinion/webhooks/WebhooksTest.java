@@ -1,0 +1,334 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.webhooks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Workload;
+import org.pinion.spi.health.ClusterProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.placement.CopyState;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.webhooks.QueuedMessage.Phase;
+
+/** What receivers get from a cluster, whose clocks run a hundred times faster than real ones. */
+class WebhooksTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    private final Receiver receiver = new Receiver();
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(receiver));
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable one : opened) {
+            one.close();
+        }
+        assertThat(receiver.invalid).hasValue(0);
+    }
+
+    private WebhookCluster cluster(int size, Duration timeout, String... events) {
+        WebhookCluster cluster = new WebhookCluster(size, timeout);
+        opened.push(cluster);
+        subscribe(cluster, "ci", receiver, events);
+        return cluster;
+    }
+
+    private static void subscribe(WebhookCluster cluster, String name, Receiver to, String... events) {
+        to.secret = String.valueOf(cluster.peers
+                .get(0)
+                .endpoints()
+                .add(name, to.url(), List.of(events))
+                .get("secret"));
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        Await.until(
+                what,
+                Duration.ofSeconds(30),
+                () -> condition.getAsBoolean() ? "" : "not yet",
+                () -> receiver.received.stream().limit(20).toList().toString());
+    }
+
+    private void awaitAccepted(String type, int count) {
+        await(count + " times " + type, () -> ids(type).size() == count);
+    }
+
+    private Set<String> ids(String type) {
+        return receiver.accepted(type).stream().map(Receiver.Delivery::id).collect(Collectors.toSet());
+    }
+
+    private static List<String> problems(WebhookCluster.Peer peer) {
+        return peer.service(ProblemSource.class).orElseThrow().problems().stream()
+                .map(Problem::code)
+                .toList();
+    }
+
+    @Test
+    void threePeersSendEachEventOfABulkOnce() {
+        WebhookCluster cluster = cluster(3, LONG);
+        List<Pin> pins = IntStream.range(0, 600).mapToObj(cluster::pin).toList();
+        awaitAccepted("pin.replicated", pins.size());
+        pins.forEach(pin -> cluster.pin(pin.withAllocations(List.of(cluster.peers.get(1).id))));
+        pins.forEach(cluster::unpin);
+        awaitAccepted("pin.removed", pins.size());
+        await("empty queues", () -> cluster.peers.stream().allMatch(peer -> peer.waiting() == 0));
+
+        assertThat(receiver.received).hasSize(2 * pins.size());
+        assertThat(receiver.accepted("pin.replicated"))
+                .anySatisfy(one -> assertThat(one.body())
+                        .contains(
+                                "\"cid\":\"" + pins.get(7).cid() + "\",\"name\":\"pin \\\"7\\\" ü\"",
+                                "\"holders\":[\"" + cluster.peers.get(0).id + "\"]"));
+    }
+
+    @Test
+    void aRestoredPinIsReportedAgainAndAnOldOneIsNot() {
+        WebhookCluster cluster = cluster(1, LONG);
+        cluster.pin(TrackerFakes.on(9, cluster.peers.get(0).id).withTimestamp(Instant.parse("2020-01-01T00:00:00Z")));
+        Pin pin = cluster.pin(1);
+        awaitAccepted("pin.replicated", 1);
+        cluster.unpin(pin);
+        cluster.pin(pin);
+        awaitAccepted("pin.replicated", 2);
+        cluster.unpin(pin);
+        awaitAccepted("pin.removed", 2);
+
+        assertThat(receiver.received)
+                .allMatch(one -> one.body().contains(pin.cid().toString()));
+    }
+
+    @Test
+    void aPinFailsWhenItsHolderGivesUpAndMayStillBeReplicated() {
+        WebhookCluster cluster = cluster(1, LONG);
+        cluster.error = "the first attempt timed out";
+        cluster.copies = CopyState.FAILED;
+        cluster.pin(1);
+        await("several checks", () -> cluster.surveys.get() > 2);
+        assertThat(receiver.received).isEmpty();
+
+        cluster.error = PinErrors.TOO_LARGE;
+        awaitAccepted("pin.failed", 1);
+        cluster.copies = CopyState.COMPLETE;
+        awaitAccepted("pin.replicated", 1);
+
+        assertThat(receiver.accepted("pin.failed")).singleElement().asString().contains("\"error\":\"pin too large\"");
+    }
+
+    @Test
+    void aMessageKeepsItsIdOverRetriesAndARestart() {
+        WebhookCluster cluster = cluster(1, LONG, "pin.removed");
+        WebhookCluster.Peer peer = cluster.peers.get(0);
+        receiver.status = 503;
+        cluster.unpin(cluster.pin(1));
+        await("retries", () -> receiver.received.size() >= 3);
+        cluster.executors.skip(TargetSender.PATIENCE);
+        await("a problem", () -> problems(peer).equals(List.of("webhook-failing")));
+        assertThat(peer.endpoints().deliveries("ci", true, 1).get(0))
+                .containsEntry("error", "the receiver answered 503");
+
+        peer.stop();
+        receiver.status = 204;
+        peer.start();
+        awaitAccepted("pin.removed", 1);
+
+        assertThat(receiver.received)
+                .extracting(Receiver.Delivery::id)
+                .containsOnly(receiver.received.element().id());
+        assertThat(cluster.surveys).hasValue(0);
+    }
+
+    @Test
+    void aMessageThatIsRefusedForDaysIsDroppedVisibly() {
+        WebhookCluster cluster = cluster(1, LONG, "pin.removed");
+        receiver.status = 400;
+        cluster.unpin(cluster.pin(1));
+        await("an attempt", () -> !receiver.received.isEmpty());
+        cluster.executors.skip(QueuedMessage.LIFETIME);
+
+        await("a problem", () -> problems(cluster.peers.get(0)).equals(List.of("webhook-events-dropped")));
+        assertThat(cluster.peers.get(0).endpoints().list().get(0))
+                .containsEntry("dropped", 1L)
+                .containsEntry("queued", 0L);
+    }
+
+    @Test
+    void anotherPeerSendsWhatTheDeadSenderHadQueuedAndWhatHappenedSince() {
+        WebhookCluster cluster = cluster(3, LONG);
+        await("a sender", () -> cluster.senders().size() == 1);
+        WebhookCluster.Peer sender = cluster.senders().get(0);
+        receiver.status = 500;
+        cluster.pin(1);
+        cluster.problems.add(new ClusterProblem(sender.id, "one", "disk-full", "full", Instant.EPOCH, null));
+        await("copies of both messages", () -> cluster.peers.stream().allMatch(peer -> peer.waiting() == 2));
+        await("an attempt", () -> !receiver.received.isEmpty());
+        String firstId = receiver.received.element().id();
+
+        sender.stop();
+        receiver.status = 204;
+        cluster.pin(2);
+        awaitAccepted("pin.replicated", 2);
+        awaitAccepted("problem.began", 1);
+        cluster.problems.clear();
+        awaitAccepted("problem.ended", 1);
+        assertThat(receiver.received).anyMatch(one -> one.accepted() && one.id().equals(firstId));
+
+        int requests = receiver.received.size();
+        sender.start();
+        await("the old sender learns what was delivered", () -> sender.waiting() == 0);
+        assertThat(receiver.received).hasSize(requests);
+    }
+
+    @Test
+    void bothSidesOfAPartitionSendTheSameIdsAndOneSenderRemains() {
+        WebhookCluster cluster = cluster(2, LONG, "pin.removed");
+        cluster.peers.get(1).isolated = true;
+        cluster.unpin(cluster.pin(1));
+        await("both send", () -> receiver.received.size() == 2);
+        assertThat(ids("pin.removed")).hasSize(1);
+
+        cluster.peers.get(1).isolated = false;
+        await("one sender", () -> cluster.senders().size() == 1);
+        cluster.unpin(cluster.pin(2));
+        awaitAccepted("pin.removed", 2);
+        await("empty queues", () -> cluster.peers.stream().allMatch(peer -> peer.waiting() == 0));
+        assertThat(receiver.received).hasSize(3);
+    }
+
+    @Test
+    void aSenderThatWasPausedGivesWayToItsSuccessor() {
+        List<PeerId> ids = Stream.of(TrackerFakes.SELF, TrackerFakes.OTHER)
+                .sorted(Comparator.comparing(PeerId::toString))
+                .toList();
+        long grace = SenderElection.GRACE.toNanos();
+        SenderElection paused = new SenderElection(ids.get(0), 0);
+        SenderElection successor = new SenderElection(ids.get(1), 0);
+        paused.update(Map.of(ids.get(1), 0L), grace);
+        successor.update(Map.of(ids.get(0), paused.claim()), grace);
+
+        successor.update(Map.of(), 2 * grace - 1);
+        assertThat(successor.isSending()).isFalse();
+        successor.update(Map.of(), 2 * grace);
+        paused.update(Map.of(ids.get(1), successor.claim()), 3 * grace);
+
+        assertThat(paused.otherSender()).contains(ids.get(1));
+    }
+
+    @Test
+    void aReceiverThatHangsDelaysNoOther() {
+        WebhookCluster cluster = cluster(1, LONG, "pin.removed");
+        Receiver hanging = new Receiver();
+        opened.add(hanging);
+        hanging.status = Receiver.HANG;
+        subscribe(cluster, "a-slow-one", hanging);
+        IntStream.range(0, 50).mapToObj(cluster::pin).forEach(cluster::unpin);
+
+        awaitAccepted("pin.removed", 50);
+        await("requests that hang", () -> !hanging.received.isEmpty());
+        assertThat(hanging.received).hasSizeLessThanOrEqualTo(TargetSender.CONCURRENT);
+    }
+
+    @Test
+    void redirectsEndlessResponsesAndSilenceAreBounded() {
+        WebhookEndpoints endpoints =
+                cluster(1, Duration.ofSeconds(2)).peers.get(0).endpoints();
+        receiver.status = Receiver.HANG;
+        assertThatThrownBy(() -> endpoints.test("ci")).hasMessageEndingWith("no response within 2s");
+        receiver.status = 307;
+        assertThatThrownBy(() -> endpoints.test("ci")).hasMessageEndingWith("307; redirects are not followed");
+        receiver.status = Receiver.ENDLESS;
+        assertThat(endpoints.test("ci").get("message")).endsWith("accepted the test event with status 200");
+
+        assertThat(receiver.received).extracting(Receiver.Delivery::path).containsOnly("/hook");
+    }
+
+    @Test
+    void unusableTargetsAreRefusedAndTheSecretIsShownOnce() {
+        WebhookEndpoints endpoints = cluster(1, LONG).peers.get(0).endpoints();
+        for (String url :
+                List.of("ftp://127.0.0.1/", "/hook", "http://", "http://127.0.0.1:70000/", "http://127.0.0.1/a\nb")) {
+            assertThatThrownBy(() -> endpoints.add("other", url, List.of())).hasMessageStartingWith("the URL");
+        }
+        assertThatThrownBy(() -> endpoints.add("other", "http://bob:hunter2@127.0.0.1/", List.of()))
+                .hasMessageContaining("must not contain a user")
+                .hasMessageNotContaining("hunter2");
+        assertThatThrownBy(() -> endpoints.add("a b", receiver.url(), List.of()))
+                .hasMessageContaining("letters");
+        assertThatThrownBy(() -> endpoints.add("ci", receiver.url(), List.of())).hasMessageContaining("exists");
+
+        assertThat(receiver.secret).startsWith("whsec_");
+        assertThat(endpoints.list().toString()).contains(receiver.url()).doesNotContain("whsec_");
+        endpoints.remove("ci");
+        assertThatThrownBy(() -> endpoints.test("ci")).hasMessageContaining("no webhook");
+    }
+
+    @Test
+    void withoutTargetsNothingRuns() {
+        TrackerWorld world = new TrackerWorld();
+        world.serve();
+        world.services.put(ClusterRecords.class, new MemoryClusterRecords());
+        opened.push(new WebhooksComponent(world.services.context(), world.executors, world.secrets)::close);
+        long tasks =
+                world.executors.workloads().stream().mapToLong(Workload::done).sum();
+
+        world.services.part(PinsetListener.class).get().unpinned(TrackerFakes.everywhere(1));
+        world.executors.advance(Duration.ofDays(1));
+
+        assertThat(world.executors.workloads().stream()
+                        .mapToLong(Workload::done)
+                        .sum())
+                .isEqualTo(tasks);
+    }
+
+    @Test
+    void aFullQueueDropsAndCountsEachEventOnce() {
+        Part<Datastore> store = Part.of(new TrackerFakes.Store());
+        MessageQueue.Change change = new MessageQueue(store, "target", 2).change();
+        for (int number : List.of(1, 2, 3, 3)) {
+            change.add(QueuedMessage.ready("%032d".formatted(number), "pin.removed", "", Map.of(), number));
+        }
+        change.commit();
+
+        MessageQueue reopened = new MessageQueue(store, "target", 2);
+        assertThat(reopened.due(Phase.READY, 10, 10))
+                .extracting(QueuedMessage::dueMillis)
+                .containsExactly(1L, 2L);
+        assertThat(reopened.dropped()).isEqualTo(1);
+    }
+}
