@@ -1,0 +1,196 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.oidc;
+
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSelector;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.health.Problem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an issuer's keys up to date. They are fetched in the background, and again for a token with an unknown key. Nimbus's own
+ * cache would fetch on the threads of requests, so that an issuer that hangs could occupy all of them. Any thread.
+ */
+final class Issuer {
+    static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
+    static final Duration RETRY_INTERVAL = Duration.ofSeconds(15);
+
+    /** Tokens with invented key IDs cause at most one fetch in this time. */
+    static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.oidc");
+    private static final int MAX_WAITING = 16;
+
+    private final String url;
+    private final IssuerHttp http;
+    private final Lane timers;
+    private final Workers fetcher;
+    private final Executors executors;
+    private final Semaphore waiting = new Semaphore(MAX_WAITING);
+
+    private volatile @Nullable IssuerMetadata metadata;
+    private volatile @Nullable Problem problem;
+
+    // Guarded by this.
+    private @Nullable CompletableFuture<?> fetch;
+    private long fetchEndedNanos;
+    private Cancellable next = () -> {};
+    private boolean closed;
+
+    Issuer(String url, Lane timers, Executors executors) {
+        this.url = url;
+        this.http = new IssuerHttp(timers, executors);
+        this.timers = timers;
+        this.executors = executors;
+        fetcher = executors.workers("access.oidc.keys", 1, 1);
+    }
+
+    String url() {
+        return url;
+    }
+
+    IssuerHttp http() {
+        return http;
+    }
+
+    /** The problem while the last fetch has failed. */
+    Optional<Problem> problem() {
+        return Optional.ofNullable(problem);
+    }
+
+    /** What was fetched last; null before that. */
+    @Nullable
+    IssuerMetadata cached() {
+        return metadata;
+    }
+
+    /**
+     * What was fetched last. It waits for the first fetch.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} with the reason
+     */
+    IssuerMetadata metadata() {
+        IssuerMetadata known = metadata;
+        return known == null ? refreshed() : known;
+    }
+
+    /**
+     * The keys that could have signed a token; empty if the issuer has none.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} if none is cached and the issuer cannot be asked
+     */
+    List<JWK> keys(JWKSelector selector) {
+        IssuerMetadata known = metadata;
+        List<JWK> found = known == null ? List.of() : selector.select(known.keys());
+        return found.isEmpty() ? selector.select(refreshed().keys()) : found;
+    }
+
+    private IssuerMetadata refreshed() {
+        CompletableFuture<?> running = refresh();
+        if (!running.isDone() || running.isCompletedExceptionally()) {
+            await(running);
+        }
+        Problem failure = problem;
+        if (failure != null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, failure.text());
+        }
+        return Objects.requireNonNull(metadata);
+    }
+
+    private void await(CompletableFuture<?> running) {
+        String slow = "the OpenID Connect issuer " + url + " has not sent its keys yet; try again";
+        if (!waiting.tryAcquire()) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, slow);
+        }
+        try {
+            running.get(IssuerHttp.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, slow, e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, slow, e);
+        } finally {
+            waiting.release();
+        }
+    }
+
+    /** Starts a fetch, unless one is running or has just ended. Never blocks. */
+    synchronized CompletableFuture<?> refresh() {
+        if (fetch == null || (fetch.isDone() && executors.nanoTime() - fetchEndedNanos >= MIN_INTERVAL.toNanos())) {
+            fetch = fetcher.call("the issuer's keys cannot be fetched", () -> {
+                fetchNow();
+                return null;
+            });
+        }
+        return fetch;
+    }
+
+    private void fetchNow() {
+        Problem before = problem;
+        try {
+            metadata = IssuerMetadata.fetch(url, http);
+            problem = null;
+            if (before != null) {
+                LOG.info("the OpenID Connect issuer {} responds again", url);
+            }
+        } catch (IOException | RuntimeException e) {
+            problem = new Problem(
+                    "oidc-unavailable",
+                    "cannot fetch the keys of the OpenID Connect issuer (" + e.getMessage() + "), so "
+                            + (metadata == null ? "its tokens" : "tokens with new keys")
+                            + " cannot be checked; check the issuer and access.oidc.issuer",
+                    before == null ? executors.clock().instant() : before.since());
+        }
+        scheduleNext();
+    }
+
+    private synchronized void scheduleNext() {
+        fetchEndedNanos = executors.nanoTime();
+        next.cancel();
+        if (!closed) {
+            next = timers.schedule(problem == null ? REFRESH_INTERVAL : RETRY_INTERVAL, this::start);
+        }
+    }
+
+    /** Fetches in the background, now and from now on. */
+    void start() {
+        CompletableFuture<?> unused = refresh();
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+            next.cancel();
+        }
+        fetcher.close(Duration.ZERO);
+    }
+}
