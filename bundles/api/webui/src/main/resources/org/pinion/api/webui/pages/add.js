@@ -17,6 +17,7 @@
 import {get} from './api.js';
 import {button, dialog, h, icon, say, show} from './dom.js';
 import {contentPathIn, encodedPath} from './find.js';
+import {hasRole} from './identity.js';
 import {changedOptions, mergePin, pinForm} from './options.js';
 import {bytes, plainly, plural} from './text.js';
 import {upload} from './uploads.js';
@@ -191,7 +192,7 @@ function hasFiles(event) {
 }
 
 addEventListener('dragenter', (event) => {
-  if (hasFiles(event)) {
+  if (hasFiles(event) && hasRole('add')) {
     depth++;
     cover.hidden = document.querySelector('dialog[open]') !== null;
   }
@@ -210,7 +211,7 @@ addEventListener('drop', async (event) => {
   event.preventDefault();
   depth = 0;
   cover.hidden = true;
-  if (!document.querySelector('dialog[open]')) {
+  if (!document.querySelector('dialog[open]') && hasRole('add')) {
     try {
       openAdd(await dropped(event.dataTransfer));
     } catch (error) {

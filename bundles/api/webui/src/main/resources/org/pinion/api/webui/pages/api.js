@@ -17,6 +17,8 @@
 const ROOT = new URL('..', import.meta.url);
 const KEPT = 'pinion.session';
 const TOKEN_HOURS = 12;
+/** An issuer's token is refreshed this long before it expires. */
+const REFRESH_MARGIN_MILLIS = 20_000;
 /* Pages of other origins cannot send this header, so it identifies the console behind a proxy that rewrites Host. */
 const SAME_ORIGIN = {'X-Pinion-Same-Origin': '1'};
 
@@ -25,6 +27,7 @@ let session = read();
 let renewed = 0;
 let signIn = null;
 let asking = null;
+let refreshing = null;
 let compare = () => {};
 
 function read() {
@@ -44,13 +47,18 @@ function keep(value) {
   }
 }
 
-/** Takes what asks people for name and password; it resolves when they have signed in. */
+/** Takes what asks people for their credentials; it resolves when they have signed in. */
 export function whenSignedOut(ask) {
   signIn = ask;
 }
 
 export function user() {
   return session?.user ?? null;
+}
+
+/** @returns {'password' | 'token' | 'issuer' | null} how the user has signed in */
+export function signInMethod() {
+  return session && (session.method ?? 'password');
 }
 
 export function signOut() {
@@ -107,6 +115,13 @@ async function failure(response) {
  * password go with each request.
  */
 export async function enter(name, password) {
+  if (password.startsWith('pinion_')) {
+    // The API takes a token in place of a password, too. A real password may begin like one.
+    const isToken = await enterWithToken(password).then(() => true, () => false);
+    if (isToken) {
+      return;
+    }
+  }
   const authorization = basic(name, password);
   const response = await fetch(address('token', {'expire-in': `${TOKEN_HOURS}h`}), {
     method: 'POST', credentials: 'omit', headers: {...SAME_ORIGIN, Authorization: authorization},
@@ -123,9 +138,63 @@ export async function enter(name, password) {
   renewed = Date.now();
 }
 
+/**
+ * Sends a request that must not lead to the sign-in dialog, because it is part of signing in.
+ * @param {string} path
+ * @param {object} [json] the body of a POST; without it the request is a GET
+ * @param {Record<string, string>} [more] headers
+ * @returns {Promise<object>}
+ */
+export async function callOpenly(path, json, more) {
+  const response = await fetch(address(path), {
+    credentials: 'omit', cache: 'no-store', headers: {...SAME_ORIGIN, ...(json && {'Content-Type': 'application/json'}), ...more},
+    ...(json && {method: 'POST', body: JSON.stringify(json)}),
+  });
+  if (!response.ok) {
+    throw await failure(response);
+  }
+  return response.json();
+}
+
+/**
+ * Signs in with a bearer token, once the peer has accepted it.
+ * @param {string} token
+ * @param {object} [more] further fields of the session
+ */
+export async function enterWithToken(token, more) {
+  if (!/^[!-~]+$/.test(token)) {
+    throw new ApiError(401, 'A token has no spaces or special characters.');
+  }
+  const authorization = `Bearer ${token}`;
+  const caller = await callOpenly('whoami', undefined, {Authorization: authorization});
+  keep({user: caller.user || 'operator', authorization, method: 'token', ...more});
+}
+
+/**
+ * Signs in with the OpenID Connect issuer.
+ * @param {Record<string, string>} grant the code with its verifier and redirect URI, or a refresh token
+ */
+export async function enterWithIssuer(grant) {
+  const {token, expires_in: seconds, refresh_token: next} = await callOpenly('oidc/token', grant);
+  const refreshAt = Date.now() + Math.max(seconds * 500, seconds * 1000 - REFRESH_MARGIN_MILLIS);
+  await enterWithToken(token, {method: 'issuer', refreshToken: next || grant.refresh_token, refreshAt});
+}
+
+/** Replaces an issuer's token that is about to expire. Requests share one refresh, because a refresh token may work only once. */
+export async function refreshIfDue() {
+  if (session?.refreshToken && Date.now() >= session.refreshAt) {
+    refreshing ??= enterWithIssuer({refresh_token: session.refreshToken})
+        .catch(({status}) => session && keep({...session, refreshAt: Date.now() + REFRESH_MARGIN_MILLIS / 4, ...(status === 401 && {refreshToken: ''})}))
+        .finally(() => {
+          refreshing = null;
+        });
+    await refreshing;
+  }
+}
+
 /** Another token before this one ends, so that who works here is not signed out. */
 async function renew() {
-  if (!session?.authorization.startsWith('Bearer') || Date.now() - renewed < TOKEN_HOURS * 900_000) {
+  if (signInMethod() !== 'password' || !session.authorization.startsWith('Bearer') || Date.now() - renewed < TOKEN_HOURS * 900_000) {
     return;
   }
   renewed = Date.now();
@@ -158,6 +227,7 @@ export async function send(path, options) {
   const {query, headers: more, ...rest} = options ?? {};
   renew().catch(() => {});
   for (;;) {
+    await refreshIfDue();
     const used = session;
     let response;
     try {

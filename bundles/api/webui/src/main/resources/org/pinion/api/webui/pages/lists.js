@@ -99,7 +99,7 @@ export function exportButton(query) {
  * @return {HTMLButtonElement}
  */
 export function importButton(onChange) {
-  return button('Import list', {icon: 'upload', onclick: () => openImport(onChange)});
+  return button('Import list', {icon: 'upload', 'data-needs': 'add', onclick: () => openImport(onChange)});
 }
 
 /**

@@ -14,33 +14,22 @@
 
 /* The frame around all views, and the way between them: the part of the address behind # names the view. */
 
-import {enter, get, signOut, user, whenSignedOut, whenStrange} from './api.js';
+import {get, signOut, user, whenSignedOut, whenStrange} from './api.js';
 import {openAdd} from './add.js';
 import {button, h, icon, show} from './dom.js';
+import {identify, me} from './identity.js';
 import {begin, watch} from './live.js';
-import {activity} from './activity.js';
-import {maintenance} from './maintenance.js';
-import {metrics} from './metrics.js';
-import {overview} from './overview.js';
-import {peers} from './peers.js';
-import {pin} from './pin.js';
-import {pins} from './pins.js';
-import {system} from './system.js';
+import {askForCredentials, returnFromIssuer} from './sign-in.js';
+import {offeredViews} from './views.js';
 
-const VIEWS = {overview, pins, peers, maintenance, activity, metrics, system};
-const TITLES = {
-  overview: 'Overview', pins: 'Pins', peers: 'Peers', maintenance: 'Maintenance',
-  activity: 'Activity', metrics: 'Metrics', system: 'System',
-};
 const THEME = 'pinion.theme';
 
 const main = h('main', {id: 'main', tabindex: '-1'});
-const links = Object.fromEntries(Object.keys(VIEWS).map((name) => [
-  name, h('a', {href: `#/${name}`}, icon(name), h('span', null, TITLES[name])),
-]));
+const links = h('nav', {'aria-label': 'Views'});
+const who = h('span', {class: 'signed-in'});
 const where = h('span', {class: 'where'});
 const state = h('span', {class: 'live', role: 'status'});
-const leave = button('Sign out', {icon: 'leave', only: true, kind: 'quiet', onclick: () => {
+const leave = button('Sign out', {icon: 'leave', only: true, kind: 'quiet', hidden: true, onclick: () => {
   signOut();
   location.reload();
 }});
@@ -74,15 +63,15 @@ function frame() {
       skip,
       h('aside', null,
           h('a', {class: 'brand', href: '#/overview'}, h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 28, height: 28}), h('span', null, 'Pinion')),
-          h('nav', {'aria-label': 'Views'}, Object.values(links)),
-          h('div', {class: 'foot'}, state, where)),
+          links,
+          h('div', {class: 'foot'}, who, state, where)),
       h('div', {class: 'page'},
           h('header', {class: 'top'},
               h('form', {class: 'find', role: 'search', onsubmit: find},
                   icon('search'),
                   search,
                   h('kbd', {'aria-hidden': 'true'}, '/')),
-              button('Add', {icon: 'add', kind: 'primary', 'aria-label': 'Add', onclick: () => openAdd()}),
+              button('Add', {icon: 'add', kind: 'primary', 'aria-label': 'Add', 'data-needs': 'add', onclick: () => openAdd()}),
               theme, leave),
           notice, main));
   watch((now) => {
@@ -121,49 +110,34 @@ function go() {
   open = new AbortController();
   const [path, query] = location.hash.replace(/^#\/?/, '').split('?');
   const [name, ...rest] = path.split('/');
-  const view = name === 'pins' && rest.length ? pin : VIEWS[name] ?? overview;
-  const current = VIEWS[name] ? name : 'overview';
-  Object.entries(links).forEach(([key, link]) => key === current
-    ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current'));
-  document.title = `${TITLES[current]} · Pinion`;
+  const views = offeredViews();
+  const view = views.find((one) => one.name === name) ?? views[0];
+  const current = view.name;
+  [...links.children].forEach((link) => link.hash === `#/${current}` ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current'));
+  document.title = `${view.title} · Pinion`;
   const root = h('div', {class: `view ${current}`});
   const asked = new URLSearchParams(query);
   search.value = (current === 'pins' && asked.get('find')) || '';
   show(main, root);
   scrollTo(0, 0);
-  view({root, signal: open.signal, rest: rest.map(decodeURIComponent), query: asked});
+  view.draw({root, signal: open.signal, rest: (current === name ? rest : []).map(decodeURIComponent), query: asked});
 }
 
-/** Name and password; the page behind it stays as it is, so that nothing is lost when a session ends. */
-function ask(ended) {
-  return new Promise((resolve) => {
-    const wrong = h('p', {class: 'wrong', role: 'alert'});
-    const submit = button('Sign in', {kind: 'primary', type: 'submit'});
-    const form = h('form', {onsubmit: async (event) => {
-      event.preventDefault();
-      const data = new FormData(form);
-      submit.disabled = true;
-      wrong.textContent = '';
-      try {
-        await enter(data.get('name'), data.get('password'));
-        box.remove();
-        leave.hidden = false;
-        resolve();
-      } catch (error) {
-        wrong.textContent = error.message;
-        submit.disabled = false;
-      }
-    }},
-    h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 44, height: 44}),
-    h('h1', null, ended ? 'Your session has ended' : 'Sign in to this cluster'),
-    h('p', {class: 'quiet'}, 'Use the credentials of the REST API.'),
-    h('label', null, 'Name', h('input', {name: 'name', required: true, autocomplete: 'username', autofocus: true, value: user() ?? ''})),
-    h('label', null, 'Password', h('input', {name: 'password', type: 'password', required: true, autocomplete: 'current-password'})),
-    wrong, submit);
-    const box = h('dialog', {class: 'signin', 'aria-label': 'Sign in', oncancel: (event) => event.preventDefault()}, form);
-    document.body.append(box);
-    box.showModal();
-  });
+/** Shows who is signed in, and the views that they may see. */
+function showIdentity() {
+  leave.hidden = !user();
+  show(who, me.user && [h('b', null, me.user), ` ${me.role}`]);
+  show(links, offeredViews().map(({name, title}) => h('a', {href: `#/${name}`}, icon(name), h('span', null, title))));
+  go();
+}
+
+let isStarted = false;
+
+/** The page is kept if the same user signs in again, and loaded anew for another one, who must not see what it holds. */
+async function signIn(hasEnded) {
+  await askForCredentials(hasEnded);
+  leave.hidden = false;
+  isStarted && identify().then((hasChanged) => hasChanged && location.reload());
 }
 
 async function peer() {
@@ -182,12 +156,20 @@ async function peer() {
   setInterval(compare, 60_000);
 }
 
-whenSignedOut(ask);
+async function start() {
+  await returnFromIssuer();
+  await identify();
+  isStarted = true;
+  addEventListener('hashchange', go);
+  addEventListener('pagehide', () => open.abort());
+  addEventListener('pageshow', (event) => event.persisted && go());
+  showIdentity();
+  // A peer that was still starting could not say who is signed in.
+  watch((now) => now === 'live' && !me.kind && identify().then((hasChanged) => hasChanged && showIdentity()));
+  peer().catch(() => {});
+  begin();
+}
+
+whenSignedOut(signIn);
 frame();
-leave.hidden = !user();
-addEventListener('hashchange', go);
-addEventListener('pagehide', () => open.abort());
-addEventListener('pageshow', (event) => event.persisted && go());
-go();
-peer().catch(() => {});
-begin();
+start();

@@ -79,6 +79,9 @@ function unlessAbsent(error) {
   if (error instanceof ApiError && error.status === 404) {
     return [note('The bundle that provides this is not running on this peer.')];
   }
+  if (error instanceof ApiError && error.status === 403) {
+    return [note('Your role does not include this.')];
+  }
   throw error;
 }
 

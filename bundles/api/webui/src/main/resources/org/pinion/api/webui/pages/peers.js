@@ -100,7 +100,7 @@ export function peers({root, signal}) {
   const gaps = h('ul', {class: 'gaps'});
   const cards = h('div', {class: 'cards'});
   show(root,
-      h('div', {class: 'title'}, h('h1', null, 'Peers'), total, button('Invite a peer', {icon: 'peers', onclick: openInvitation})),
+      h('div', {class: 'title'}, h('h1', null, 'Peers'), total, button('Invite a peer', {icon: 'peers', 'data-needs': 'admin', onclick: openInvitation})),
       problem, cards,
       h('section', {class: 'card'}, h('header', null, h('h2', null, 'Connections'), summary), map, gaps,
           h('ul', {class: 'legend keys'}, h('li', {class: 'key cluster'}, 'cluster'), h('li', {class: 'key ipfs'}, 'IPFS'), h('li', {class: 'key broken'}, 'down'))));

@@ -16,6 +16,7 @@
 
 import {eachLine, get, post, send} from './api.js';
 import {button, confirm, dialog, h, icon, say, show} from './dom.js';
+import {hasRole} from './identity.js';
 import {eachItem} from './lists.js';
 import {changedOptions, mergePin, pinForm} from './options.js';
 import {plainly, plural, short} from './text.js';
@@ -110,13 +111,16 @@ async function trashState() {
  * @returns {Promise<Pin[]>} those that were unpinned
  */
 export async function unpin(pins) {
-  const trash = await trashState();
+  const isOwnOnly = !hasRole('manage');
+  const trash = isOwnOnly ? 'off' : await trashState();
   const consequence = {
     on: 'The content moves to the trash, so you can undo this.',
     off: 'The trash is off, so this cannot be undone: the next garbage collection deletes the content.',
     unknown: 'Not every peer has confirmed that its trash is on, so you may not be able to undo this.',
   }[trash];
-  if (!await confirm(`Unpin ${describe(pins)}?`, `This applies to every peer of the cluster. ${consequence}`, 'Unpin')) {
+  const warning = isOwnOnly
+    ? 'The cluster no longer keeps the content for you, and you cannot undo this.' : `This applies to every peer of the cluster. ${consequence}`;
+  if (!await confirm(`Unpin ${describe(pins)}?`, warning, 'Unpin')) {
     return [];
   }
   const results = [];

@@ -35,7 +35,7 @@ export class PinSelection {
 
   /** @param {() => void} done is called after an action has changed pins */
   constructor(done) {
-    const action = (label, icon, run) => button(label, {icon, kind: 'small', onclick: async () => {
+    const action = (label, icon, run) => button(label, {icon, kind: 'small', 'data-needs': 'own', onclick: async () => {
       if (this.bar.ariaBusy === 'true') {
         return;
       }

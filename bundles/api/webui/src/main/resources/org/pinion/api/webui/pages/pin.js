@@ -18,6 +18,7 @@ import {get} from './api.js';
 import {colour, every, learnNames, nameOf} from './cluster.js';
 import {button, copy, h, icon, say, show} from './dom.js';
 import {FileBrowser} from './file-browser.js';
+import {me} from './identity.js';
 import {events, listen} from './live.js';
 import {copiesOf, mergePin} from './options.js';
 import {change, retry, unpin} from './pin-actions.js';
@@ -106,12 +107,12 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
 
   const open = h('a', {class: 'button', target: '_blank', rel: 'noopener noreferrer', hidden: true}, icon('link'), h('span', null, 'Open'));
   const linkGateway = () => findGateway(signal).then(({url}) => url && Object.assign(open, {href: `${url}/ipfs/${encoded}`, hidden: false}), () => {});
-  const pinIt = button('Pin it', {icon: 'pins', kind: 'primary', hidden: true, onclick: () => mergePin(encoded, {}).then(refresh, (error) => say(error.message, 'bad'))});
-  const retryIt = button('Retry', {icon: 'retry', kind: 'primary', hidden: true, onclick: () => retry([current]).then(refresh)});
-  const changeIt = button('Change', {icon: 'edit', onclick: () => change([current]).then(refresh)});
+  const pinIt = button('Pin it', {icon: 'pins', kind: 'primary', 'data-needs': 'add', hidden: true, onclick: () => mergePin(encoded, {}).then(refresh, (error) => say(error.message, 'bad'))});
+  const retryIt = button('Retry', {icon: 'retry', kind: 'primary', 'data-needs': 'own', hidden: true, onclick: () => retry([current]).then(refresh)});
+  const changeIt = button('Change', {icon: 'edit', 'data-needs': 'own', onclick: () => change([current]).then(refresh)});
   const actions = h('div', {class: 'actions', hidden: true}, retryIt, open,
       button('Share', {icon: 'share', onclick: () => openShare(cid, []).then(linkGateway)}), changeIt,
-      button('Unpin', {icon: 'trash', onclick: async () => {
+      button('Unpin', {icon: 'trash', 'data-needs': 'own', onclick: async () => {
         if ((await unpin([current])).length > 0) {
           location.hash = '#/pins';
         }
@@ -123,7 +124,7 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
       problem, layout);
 
   const showPin = () => {
-    title.textContent = current ? current.name || 'Unnamed' : 'Not in the pin set';
+    title.textContent = current ? current.name || 'Unnamed' : (me.sees_all_pins ? 'Not in the pin set' : 'Not among your pins');
     document.title = `${title.textContent} · Pinion`;
     browser.setName(current?.name ?? '');
     show(facts, current ? details(current) : h('p', {class: 'quiet'}, 'If you pin this CID, the cluster fetches its content from the IPFS network.'));
@@ -135,7 +136,7 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
   const showCopies = (peerMap) => {
     const copies = replication(peerMap);
     state.dataset.kind = layout.dataset.kind = current ? copies.mood : 'idle';
-    state.textContent = current ? summary(copies) : 'This CID is not pinned in this cluster.';
+    state.textContent = current ? summary(copies) : me.sees_all_pins ? 'This CID is not pinned in this cluster.' : 'You have not pinned this CID.';
     retryIt.hidden = copies.failed === 0;
     show(peers, Object.entries(peerMap).sort(([a], [b]) => nameOf(a).localeCompare(nameOf(b))).map(([id, peer]) => peerItem(id, peer, cid)));
     if (copies.pinned > 0 || copies.sharded) {

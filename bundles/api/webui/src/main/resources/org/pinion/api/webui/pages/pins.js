@@ -207,5 +207,5 @@ function isInSight(row) {
 function emptyList(isFiltered) {
   return h('div', {class: 'placeholder'}, fileIcon('pin'), isFiltered
     ? [h('b', null, 'No pin matches'), h('p', null, 'Search for a part of a name, the beginning of a CID, or metadata as key=value.'), h('a', {class: 'button', href: '#/pins'}, 'Show all pins')]
-    : [h('b', null, 'Nothing is pinned yet'), h('p', null, 'Drop files anywhere on this page, pin a CID, or import a list of CIDs.'), button('Add content', {icon: 'add', kind: 'primary', onclick: () => openAdd()})]);
+    : [h('b', null, 'Nothing is pinned yet'), h('p', {'data-needs': 'add'}, 'Drop files anywhere on this page, pin a CID, or import a list of CIDs.'), button('Add content', {icon: 'add', kind: 'primary', 'data-needs': 'add', onclick: () => openAdd()})]);
 }

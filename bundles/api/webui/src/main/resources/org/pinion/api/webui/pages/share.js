@@ -17,6 +17,7 @@
 import {get, post} from './api.js';
 import {button, copy, dialog, h, icon, show} from './dom.js';
 import {encodedPath} from './find.js';
+import {hasRole} from './identity.js';
 
 const LOOPBACK = /^(127\.|localhost$|\[?::1\]?$)/;
 const LISTEN_KEY = 'api.gateway.http_listen_multiaddress';
@@ -111,6 +112,9 @@ function webLink(link) {
  * @returns {Promise<HTMLElement>}
  */
 async function gatewaySetup({isRunning, obstacle}, done) {
+  if (!hasRole('admin')) {
+    return h('p', {class: 'quiet'}, 'There is no web link, because this cluster names no gateway. An administrator can set one up.');
+  }
   const {settings} = await get('ui/api/settings');
   const canStart = Boolean(settings.ipfs_connector?.embedded) && !isRunning;
   const key = canStart ? LISTEN_KEY : URL_KEY;

@@ -14,7 +14,7 @@
 
 /* Uploads, one after another, with their progress in a corner of the page. */
 
-import {address, askToSignIn, get, headers} from './api.js';
+import {address, askToSignIn, get, headers, refreshIfDue} from './api.js';
 import {button, h, icon, show} from './dom.js';
 import {mergeParameters, mergePin} from './options.js';
 import {bytes, plainly} from './text.js';
@@ -73,6 +73,7 @@ async function work() {
   for (let job = queue.shift(); job; job = queue.shift()) {
     job.row.dataset.state = 'busy';
     try {
+      await refreshIfDue();
       const root = await transfer(job);
       const remark = await nameAfterFile(job, root).catch((error) => `Pinned, but its name was not stored: ${error.message}`);
       job.row.dataset.state = 'good';

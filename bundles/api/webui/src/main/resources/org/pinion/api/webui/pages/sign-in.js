@@ -1,0 +1,114 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+/* Signing in with a password, with a token, or with an OpenID Connect issuer. */
+
+import {callOpenly, enter, enterWithIssuer, enterWithToken, signInMethod, user} from './api.js';
+import {button, h, show} from './dom.js';
+import {sentence} from './text.js';
+
+/** Holds the state and the PKCE verifier while the browser is at the issuer. */
+const PENDING = 'pinion.sign-in';
+const REDIRECT_URI = location.origin + location.pathname;
+
+/** Why the sign-in with the issuer has failed, for the next dialog. */
+let issuerFailure = '';
+
+async function leaveForIssuer() {
+  const {url, ...pending} = await callOpenly('oidc/authorize', {redirect_uri: REDIRECT_URI});
+  sessionStorage.setItem(PENDING, JSON.stringify({...pending, hash: location.hash}));
+  location.assign(url);
+}
+
+/** Completes the sign-in if the issuer has just sent the browser back, and returns to the view that was open. */
+export async function returnFromIssuer() {
+  const response = new URLSearchParams(location.search);
+  if (!response.has('state')) {
+    return;
+  }
+  const pending = JSON.parse(sessionStorage.getItem(PENDING));
+  sessionStorage.removeItem(PENDING);
+  history.replaceState(null, '', REDIRECT_URI + (pending?.hash ?? ''));
+  if (pending?.state !== response.get('state')) {
+    issuerFailure = 'That sign-in was not begun in this tab. Sign in again.';
+  } else if (response.has('error')) {
+    issuerFailure = sentence(`the issuer refused the sign-in: ${response.get('error_description') ?? response.get('error')}`);
+  } else {
+    await enterWithIssuer({code: response.get('code'), code_verifier: pending.code_verifier, redirect_uri: REDIRECT_URI}).catch((error) => {
+      issuerFailure = sentence(error.message);
+    });
+  }
+}
+
+/**
+ * Asks for credentials. The page behind the dialog stays as it is, so that nothing is lost when a session ends.
+ * @param {boolean} hasEnded whether the user was signed in
+ * @returns {Promise<void>} when the user has signed in
+ */
+export async function askForCredentials(hasEnded) {
+  // The cluster's first token switches authentication on, and must not be covered before it has been copied.
+  const firstToken = document.querySelector('dialog.first-token[open]');
+  firstToken && await new Promise((resolve) => firstToken.addEventListener('close', resolve));
+
+  const wrong = h('p', {class: 'wrong break', role: 'alert'}, issuerFailure);
+  issuerFailure = '';
+  const attempt = async (control, step) => {
+    control.disabled = true;
+    wrong.textContent = '';
+    const succeeded = await step().then(() => true, (error) => {
+      wrong.textContent = sentence(error.message.replace(/^unauthorized: /, ''));
+    });
+    control.disabled = false;
+    return succeeded;
+  };
+  const withIssuer = button('Sign in with your account', {hidden: true, onclick: () => attempt(withIssuer, leaveForIssuer)});
+  callOpenly('oidc').then(({issuer, sign_in: isOffered}) => {
+    withIssuer.hidden = !isOffered;
+    withIssuer.querySelector('span').textContent = `Sign in with ${new URL(issuer).host}`;
+  }, () => {});
+
+  let usesToken = signInMethod() === 'token';
+  const fields = h('div', {class: 'options'});
+  const other = button('', {kind: 'quiet', onclick: () => {
+    usesToken = !usesToken;
+    wrong.textContent = '';
+    showFields();
+  }});
+  const showFields = () => {
+    show(fields, usesToken
+      ? h('label', null, 'Token', h('input', {name: 'token', type: 'password', required: true, autocomplete: 'off'}))
+      : [
+        h('label', null, 'Name', h('input', {name: 'name', required: true, autocomplete: 'username', value: signInMethod() === 'password' ? user() : ''})),
+        h('label', null, 'Password', h('input', {name: 'password', type: 'password', required: true, autocomplete: 'current-password'})),
+      ]);
+    other.querySelector('span').textContent = usesToken ? 'Use a name and password' : 'Use a token';
+    fields.querySelector('input').focus();
+  };
+
+  const submit = button('Sign in', {kind: 'primary', type: 'submit'});
+  const form = h('form', null,
+      h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 44, height: 44}),
+      h('h1', null, hasEnded ? 'Your session has ended' : 'Sign in to this cluster'),
+      withIssuer, fields, wrong, submit, other);
+  const box = h('dialog', {class: 'signin', 'aria-label': 'Sign in', oncancel: (event) => event.preventDefault()}, form);
+  document.body.append(box);
+  box.showModal();
+  showFields();
+  await new Promise((resolve) => form.addEventListener('submit', async (event) => {
+    event.preventDefault();
+    const {token, name, password} = Object.fromEntries(new FormData(form));
+    await attempt(submit, () => usesToken ? enterWithToken(token.trim()) : enter(name, password)) && resolve();
+  }));
+  box.remove();
+}
