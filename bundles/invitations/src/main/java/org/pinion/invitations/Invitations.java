@@ -23,6 +23,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.api.common.LocalClients;
 import org.pinion.invitations.InvitationStore.Entry;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -48,6 +49,10 @@ import org.pinion.spi.part.Parts;
 public final class Invitations implements EndpointProvider {
     private static final String TAG = "Invitations";
     private static final String EXPIRE_IN = "expire-in";
+    private static final String NOT_LOCAL =
+            "an invitation gives access to the cluster secret, and this API has no basic_auth_credentials; set"
+                    + " them, or run \"ipfs-cluster-ctl peers invite\" on the peer's machine, against a loopback"
+                    + " address or a Unix socket and not through a proxy";
     private static final Duration MIN_LIFETIME = Duration.ofSeconds(1);
     private static final Duration MAX_LIFETIME = Duration.ofDays(30);
 
@@ -95,7 +100,7 @@ public final class Invitations implements EndpointProvider {
                         .response(Payload.json(CREATED.named("NewInvitation")))
                         .command(EndpointCommand.of("peers invite").shownAs("{invitation}"))
                         .json(call -> {
-                            CallerCheck.require(call.exchange());
+                            LocalClients.requireUnlessAuthenticated(call.exchange(), NOT_LOCAL);
                             return create(call.text(EXPIRE_IN));
                         }),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")

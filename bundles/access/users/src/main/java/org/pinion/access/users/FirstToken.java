@@ -13,12 +13,9 @@
  */
 package org.pinion.access.users;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Part;
@@ -27,24 +24,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows whether the cluster has ever had a token. The APIs start before the records are readable, so a file in the peer's folder
- * keeps the answer across restarts. It never changes back, not even if the peer's state is wiped. Any thread.
+ * Notices that the cluster has tokens, and tells the HTTP server. The server remembers that across restarts, because it starts
+ * before the records are readable. Any thread.
  */
 final class FirstToken {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.users");
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    private final Path marker;
+    private final Part<ApiAuthentication> server;
     private final UserStore store;
     private final Lane lane;
     private volatile boolean seen;
     private Cancellable retry = () -> {}; // Confined to the lane.
 
-    FirstToken(Path marker, UserStore store, Lane lane) {
-        this.marker = marker;
+    FirstToken(Part<ApiAuthentication> server, UserStore store, Lane lane) {
+        this.server = server;
         this.store = store;
         this.lane = lane;
-        seen = !Files.notExists(marker);
     }
 
     /** Never blocks. */
@@ -56,11 +52,11 @@ final class FirstToken {
     void created() {
         if (!seen) {
             seen = true;
-            lane.executeAlways(this::writeMarker);
+            lane.executeAlways(this::tellServer);
         }
     }
 
-    /** Looks for a token that arrived while nobody was listening, or by an import. On the lane. */
+    /** Looks for a token of an earlier run or of an import. On the lane. */
     void search(Part<ClusterRecords> records) {
         retry.cancel();
         try {
@@ -73,15 +69,11 @@ final class FirstToken {
         }
     }
 
-    private void writeMarker() {
-        LOG.info("the cluster has tokens, so the APIs require authentication");
-        try {
-            DurableFiles.replace(marker, out -> {});
-        } catch (IOException e) {
-            LOG.error(
-                    "cannot write {}, so the APIs may be open for a moment at the next start; check the disk: {}",
-                    marker,
-                    e.toString());
+    /** A server that starts later asks by itself. */
+    private void tellServer() {
+        ApiAuthentication running = server.now();
+        if (running != null) {
+            running.refresh();
         }
     }
 }

@@ -149,6 +149,7 @@ final class TokenEndpoints {
     }
 
     private CompletionStage<Map<String, Object>> create(EndpointCall call) {
+        UserEndpoints.requireKnownCaller(call);
         Account account = UserEndpoints.require(store, call.text("user"));
         String name = checkName("a token's name", call.text("name"));
         call.exchange().auditTarget(account.user() + "/" + name + " (" + call.text("role") + ")");
@@ -242,6 +243,7 @@ final class TokenEndpoints {
     }
 
     private CompletionStage<Map<String, String>> revoke(EndpointCall call) {
+        UserEndpoints.requireKnownCaller(call);
         Caller caller = call.exchange().caller();
         Token token = select(caller, call);
         call.exchange().auditTarget(token.account().user() + "/" + token.name());

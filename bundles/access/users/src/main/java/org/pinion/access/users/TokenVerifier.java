@@ -91,6 +91,11 @@ final class TokenVerifier {
         return known.caller;
     }
 
+    /** Whether {@link #verify} would answer from memory. */
+    boolean isCached(String text) {
+        return text.length() == TokenText.LENGTH && cache.containsKey(TokenText.id(text));
+    }
+
     /** Forgets everything that has been read. Never blocks. */
     void invalidate() {
         cache = new ConcurrentHashMap<>();

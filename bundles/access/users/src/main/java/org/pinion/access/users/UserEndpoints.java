@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pinion.api.common.LocalClients;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -88,6 +89,14 @@ final class UserEndpoints {
                         .json(this::remove));
     }
 
+    /** Users and tokens count on every peer, so one open API must not let strangers change them. */
+    static void requireKnownCaller(EndpointCall call) {
+        LocalClients.requireUnlessAuthenticated(
+                call.exchange(),
+                "this API requires no authentication, so only clients on the peer's machine can change users and tokens. "
+                        + Lockout.RECOVERY);
+    }
+
     /** The account of a user, or 404. */
     static Account require(UserStore store, String user) {
         return store.find(checkName(user))
@@ -106,6 +115,7 @@ final class UserEndpoints {
     }
 
     private CompletionStage<Map<String, String>> add(EndpointCall call) {
+        requireKnownCaller(call);
         String user = checkName(call.text("name"));
         Account account = store.currentAccount(user);
         if (store.wasAdded(account)) {
@@ -122,6 +132,7 @@ final class UserEndpoints {
     }
 
     private CompletionStage<Map<String, String>> remove(EndpointCall call) {
+        requireKnownCaller(call);
         Account account = require(store, call.text("name"));
         lockout.check(call, token -> token.account().equals(account));
         String user = account.user();

@@ -13,7 +13,6 @@
  */
 package org.pinion.access.users;
 
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +22,10 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Users;
-import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
@@ -45,7 +44,7 @@ import org.pinion.spi.records.RecordListener;
 public final class UsersComponent implements Authenticator, Users, EndpointProvider, RecordListener {
     private static final int MAX_TASKS = 64;
 
-    private final Runnable closeParts;
+    private final Parts parts;
     private final InstantSource clock;
     private final Lane lane;
     private final UserStore store;
@@ -55,22 +54,15 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
 
     /** Starts without waiting for the records. */
     @Activate
-    public UsersComponent(BundleContext context, @Reference PeerFolder folder, @Reference Executors executors) {
-        this(new Parts(context), folder.own(), executors);
-    }
-
-    private UsersComponent(Parts parts, Path folder, Executors executors) {
-        this(parts.of(ClusterRecords.class), parts::close, folder, executors);
-    }
-
-    UsersComponent(Part<ClusterRecords> records, Runnable closeParts, Path folder, Executors executors) {
-        this.closeParts = closeParts;
+    public UsersComponent(BundleContext context, @Reference Executors executors) {
+        parts = new Parts(context);
+        Part<ClusterRecords> records = parts.of(ClusterRecords.class);
         clock = executors.clock();
         lane = executors.lane("access.users", MAX_TASKS);
         store = new UserStore(records);
         lastUses = new LastUses(store, lane);
         verifier = new TokenVerifier(store, lastUses, clock);
-        firstToken = new FirstToken(folder.resolve("tokens-in-use"), store, lane);
+        firstToken = new FirstToken(parts.of(ApiAuthentication.class), store, lane);
         Runnable reread = () -> {
             verifier.invalidate();
             lane.executeAlways(() -> firstToken.search(records));
@@ -92,6 +84,11 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     @Override
     public Optional<Caller> authenticate(String bearerToken, Exchange.Request request) {
         return bearerToken.startsWith(TokenText.PREFIX) ? Optional.of(verifier.verify(bearerToken)) : Optional.empty();
+    }
+
+    @Override
+    public boolean mayBlock(String bearerToken) {
+        return bearerToken.startsWith(TokenText.PREFIX) && !verifier.isCached(bearerToken);
     }
 
     @Override
@@ -124,7 +121,7 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     /** Last uses that are still unwritten are dropped. */
     @Deactivate
     public void close() {
-        closeParts.run();
+        parts.close();
         lane.close();
     }
 }

@@ -18,13 +18,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.access.users.UsersPeer.SHELL;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
@@ -33,12 +31,10 @@ import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 
 final class TokensTest {
-    private final UsersPeer peer;
-    private final UsersPeer other;
+    private final UsersPeer peer = new UsersPeer();
+    private final UsersPeer other = new UsersPeer();
 
-    TokensTest(@TempDir Path folder, @TempDir Path otherFolder) {
-        peer = new UsersPeer(folder);
-        other = new UsersPeer(otherFolder);
+    TokensTest() {
         peer.addUser("alice");
         peer.addUser("bob");
     }
@@ -208,7 +204,7 @@ final class TokensTest {
     }
 
     @Test
-    void theFirstTokenSwitchesAuthenticationOnAndARestartKnowsItBeforeTheRecordsAreReadable() {
+    void theFirstTokenSwitchesAuthenticationOnAlsoAfterARestart() {
         assertThat(peer.component.isInUse()).isFalse();
 
         Map<?, ?> first = peer.call(SHELL, "TokenCreate", "user=alice", "role=add", "name=ci")
@@ -219,14 +215,29 @@ final class TokensTest {
                         .get(0))
                 .doesNotContain("now on");
         String token = String.valueOf(first.get("token"));
+        peer.restart();
+        assertThat(peer.component.isInUse()).isTrue();
+        assertThat(peer.component.mayBlock(token)).isTrue();
         peer.authenticate(token);
+        assertThat(peer.component.mayBlock(token)).isFalse();
         peer.services.remove(ClusterRecords.class);
 
         assertThatThrownBy(() -> peer.authenticate(token))
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
-        peer.restart();
-        assertThat(peer.component.isInUse()).isTrue();
+    }
+
+    @Test
+    void anOpenApiGivesTokensOnlyToClientsOnItsMachine() {
+        Caller anybody = Caller.operator("", "");
+        peer.request = UsersPeer.requestFrom("192.0.2.7");
+        assertThatThrownBy(() -> peer.call(anybody, "TokenCreate", "user=bob", "role=admin", "name=x"))
+                .hasMessageContaining("ipfs-cluster-service shell");
+        assertThat(peer.component.isInUse()).isFalse();
+
+        peer.request = UsersPeer.requestFrom("127.0.0.1");
+        assertThat(peer.call(anybody, "TokenCreate", "user=bob", "role=admin", "name=x"))
+                .hasSize(1);
     }
 
     @Test

@@ -14,7 +14,6 @@
 package org.pinion.access.users;
 
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,12 +42,10 @@ final class UsersPeer {
     final ManualExecutors time = new ManualExecutors();
     final TestServices services = new TestServices();
     final MemoryClusterRecords records = new MemoryClusterRecords();
-    private final Path folder;
     UsersComponent component;
     Exchange.Request request = requestFrom("shell");
 
-    UsersPeer(Path folder) {
-        this.folder = folder;
+    UsersPeer() {
         services.put(ClusterRecords.class, records);
         component = start();
         records.listen((table, key) -> component.changed(table, key));
@@ -59,7 +56,7 @@ final class UsersPeer {
     }
 
     private UsersComponent start() {
-        return new UsersComponent(services.part(ClusterRecords.class), () -> {}, folder, time);
+        return new UsersComponent(services.context(), time);
     }
 
     void restart() {

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.invitations;
+package org.pinion.api.common;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -19,24 +19,25 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
 
-/** An invitation leads to the cluster secret, so an API without credentials gives one only to clients on the peer's machine. */
-final class CallerCheck {
+/** An API that requires no authentication gives lasting access, such as an invitation or a token, only to local clients. Pure. */
+public final class LocalClients {
     private static final List<String> PROXY_HEADERS =
             List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via");
     private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.]+|::1");
     private static final Pattern LOOPBACK_ORIGIN =
             Pattern.compile("(?i)https?://(localhost|127\\.[0-9.]+|\\[::1])(:[0-9]+)?");
 
-    private CallerCheck() {}
+    private LocalClients() {}
 
-    /** Throws a {@link ClusterException} unless the caller is authenticated or local. The server has checked the role. */
-    static void require(Exchange exchange) {
+    /**
+     * Refuses a caller who is neither authenticated nor on the peer's machine. The server has checked the role.
+     *
+     * @param refusal why, and what to do instead
+     * @throws ClusterException {@code FORBIDDEN}
+     */
+    public static void requireUnlessAuthenticated(Exchange exchange, String refusal) {
         if (!exchange.caller().isAuthenticated() && !isLocal(exchange.request())) {
-            throw new ClusterException(
-                    ErrorCode.FORBIDDEN,
-                    "an invitation gives access to the cluster secret, and this API has no basic_auth_credentials; set"
-                            + " them, or run \"ipfs-cluster-ctl peers invite\" on the peer's machine, against a loopback"
-                            + " address or a Unix socket and not through a proxy");
+            throw new ClusterException(ErrorCode.FORBIDDEN, refusal);
         }
     }
 

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.invitations;
+package org.pinion.api.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.spi.http.Exchange;
 
-/** The callers that get an invitation from an API without credentials. */
-class CallerCheckTest {
+/** The callers that get lasting access from an API that requires no authentication. */
+class LocalClientsTest {
     @ParameterizedTest
     @CsvSource({
         "127.0.0.1, accept, */*, true",
@@ -38,6 +38,6 @@ class CallerCheckTest {
         Exchange.Request request = new Exchange.Request(
                 "POST", "/invitations", Map.of(), Map.of(), Map.of(header, List.of(value)), "/invitations", remote);
 
-        assertThat(CallerCheck.isLocal(request)).isEqualTo(local);
+        assertThat(LocalClients.isLocal(request)).isEqualTo(local);
     }
 }
