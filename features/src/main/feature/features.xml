@@ -323,16 +323,17 @@
   <feature name="pinion-invitations" description="Invitations with which a new peer joins the cluster" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-api-common</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.invitations/${project.version}</bundle>
   </feature>
   <feature name="pinion-access-users" description="Users and their tokens" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
+    <feature>pinion-api-common</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.users/${project.version}</bundle>
   </feature>
   <feature name="pinion-access-oidc" description="Authentication with the tokens of an OpenID Connect issuer" version="${project.version}">
-    <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-access-users</feature>
     <feature>pinion-nimbus</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.oidc/${project.version}</bundle>
   </feature>
