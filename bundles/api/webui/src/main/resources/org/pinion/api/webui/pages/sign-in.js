@@ -25,6 +25,7 @@ const REDIRECT_URI = location.origin + location.pathname;
 /** Why the sign-in with the issuer has failed, for the next dialog. */
 let issuerFailure = '';
 
+/** Sends the browser to the issuer, which sends it back to this page. */
 async function leaveForIssuer() {
   const {url, ...pending} = await callOpenly('oidc/authorize', {redirect_uri: REDIRECT_URI});
   sessionStorage.setItem(PENDING, JSON.stringify({...pending, hash: location.hash}));
