@@ -39,10 +39,14 @@ final class Asker implements AutoCloseable {
                 .register(selector, SelectionKey.OP_READ, this);
     }
 
-    void ask(String methodAndPath) throws IOException {
-        request = methodAndPath;
-        ByteBuffer bytes = ByteBuffer.wrap((request + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 0" + EMPTY_LINE)
-                .getBytes(StandardCharsets.US_ASCII));
+    /** Sends a method and a path, which a line break and a bearer token may follow. */
+    void ask(String text) throws IOException {
+        int lineEnd = text.indexOf('\n');
+        request = lineEnd < 0 ? text : text.substring(0, lineEnd);
+        String authorization = lineEnd < 0 ? "" : "\r\nAuthorization: Bearer " + text.substring(lineEnd + 1);
+        ByteBuffer bytes = ByteBuffer.wrap(
+                (request + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 0" + authorization + EMPTY_LINE)
+                        .getBytes(StandardCharsets.US_ASCII));
         socket.write(bytes);
         if (bytes.hasRemaining()) {
             throw new IOException(request + " does not fit the socket's buffer");

@@ -51,6 +51,7 @@ public final class Bench {
             "search",
             "lists",
             "import",
+            "tokens",
             "gc",
             "healing",
             "relay",
@@ -125,6 +126,7 @@ public final class Bench {
             case "search" -> new SearchBench(folder.resolve("search"), table).run();
             case "lists" -> new ListBench(folder.resolve("lists"), table).run();
             case "import" -> new ImportBench(folder.resolve("import"), table).run();
+            case "tokens" -> new TokenBench(folder.resolve("tokens"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
