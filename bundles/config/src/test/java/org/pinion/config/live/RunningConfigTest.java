@@ -189,6 +189,25 @@ class RunningConfigTest {
     }
 
     @Test
+    void rotatedSecretsAreStoredWithoutOtherUnsavedChangesAndSurviveAReload() throws Exception {
+        RunningConfig running = start(PeerDir.fresh(dir));
+        running.set("informer.tags.metric_ttl", "77s");
+        ServiceFileSecrets store = new ServiceFileSecrets(running, secrets);
+        ClusterSecrets rotated =
+                new ClusterSecrets("ab".repeat(32), "", store.read().current());
+
+        store.write(rotated);
+
+        assertThat(file()).contains(rotated.current(), "previous_secret").doesNotContain("next_secret", "77s");
+        assertThat(secrets.otherClusterSecrets()).hasSize(1);
+        assertThat(running.reload()).containsExactly("informer.tags.metric_ttl: unsaved change kept");
+        assertThatThrownBy(() -> store.write(new ClusterSecrets(rotated.current(), "not hex", "")))
+                .hasMessageContaining("next_secret");
+        assertThat(store.read()).isEqualTo(rotated);
+        assertThat(running.show("cluster")).doesNotContain(rotated.current(), rotated.previous());
+    }
+
+    @Test
     void aKeyIsSetAtOnceAndTheFileStaysUntilItIsSaved() throws Exception {
         RunningConfig running = start(PeerDir.fresh(dir));
         String before = file();
