@@ -41,8 +41,9 @@ final class HealingBench {
     private static final int IDLE_PINS = Integer.getInteger("healing.idle.pins", 20_000);
     private static final int IDLE_ROUNDS = 5;
     private static final int CLIENTS = 16;
-    private static final String BUNDLES = Stream.of(
-                    "placement", "sizes", "repair", "rebalance", "scrub", "trash", "failures")
+    /** The maintenance bundles that are stopped for the comparison; by default those that plan and make moves. */
+    private static final String BUNDLES = Stream.of(System.getProperty("healing.idle.bundles", "repair,rebalance")
+                    .split(",", -1))
             .map(name -> " org.pinion.maintenance." + name)
             .collect(Collectors.joining());
 
@@ -150,14 +151,14 @@ final class HealingBench {
                 boolean on = round % 4 == 0 || round % 4 == 3;
                 String command = (on ? "bundle:start" : "bundle:stop") + BUNDLES;
                 peer.service("shell", "-c", command).expectSuccess();
-                if ((peer.get("/rebalance").status() == 200) != on) {
+                if (BUNDLES.contains("rebalance") && (peer.get("/rebalance").status() == 200) != on) {
                     throw new IllegalStateException(command + " had no effect");
                 }
                 PinLoad.perSecond(peer.apiPort(), CLIENTS, IDLE_PINS / 4, next);
                 (on ? running : stopped).add(PinLoad.perSecond(peer.apiPort(), CLIENTS, IDLE_PINS, next));
             }
-            table.row("acknowledged pins, maintenance bundles stopped", "pins/s", Bench.median(stopped));
-            table.row("acknowledged pins, maintenance bundles running", "pins/s", Bench.median(running));
+            table.row("acknowledged pins, controller stopped", "pins/s", Bench.median(stopped));
+            table.row("acknowledged pins, controller idle", "pins/s", Bench.median(running));
             table.row("    lost", "%", 100 * (1 - Bench.median(running) / Bench.median(stopped)));
             peer.stop();
         }
