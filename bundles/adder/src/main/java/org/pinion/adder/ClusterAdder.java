@@ -44,6 +44,7 @@ import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
@@ -133,9 +134,11 @@ public final class ClusterAdder implements Adder, MergingAdder {
                         : new PlainSession(ports, options, !params.noPin()),
                 recorder == null ? SizeLimit.NONE : recorder.limit(),
                 params)) {
+            Session checked =
+                    DenylistSession.of(session, parts.of(Denylist.class).now());
             Roots builder = params.format().equals("car")
-                    ? new CarRoots(params, session, lines, this::isHere, elsewhere)
-                    : new FileRoots(params, session, lines);
+                    ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
+                    : new FileRoots(params, checked, lines);
             List<Cid> roots = builder.of(source);
             session.finish(roots);
             if (recorder != null && !params.noPin()) {

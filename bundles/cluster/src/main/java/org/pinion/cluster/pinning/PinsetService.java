@@ -42,6 +42,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
@@ -57,6 +58,7 @@ public final class PinsetService implements Pinset, PinMerger {
     private final Part<IpfsSwarm> swarm;
     private final NonBlockingCalls calls;
     private final ShardedPins shards;
+    private final Part<Denylist> denylist;
     private final PinsetWriter writer;
     private final PinAllocator allocator;
     private final PinMover mover;
@@ -69,6 +71,7 @@ public final class PinsetService implements Pinset, PinMerger {
         calls = new NonBlockingCalls(
                 peer, config, state, peer.part(Consensus.class), peer.part(Monitor.class), peer.part(Allocator.class));
         shards = new ShardedPins(peer);
+        denylist = peer.part(Denylist.class);
         this.writer = writer;
         allocator = placement.allocator();
         mover = placement.mover();
@@ -85,6 +88,7 @@ public final class PinsetService implements Pinset, PinMerger {
             }
             Pin updated = PinRules.update(stored(source), pin.cid(), pin.options(), now());
             PinRules.checkStaysRecursive(updated, existing);
+            refuseIfBlocked(updated, existing);
             return mover.write(updated, existing);
         });
     }
@@ -95,6 +99,7 @@ public final class PinsetService implements Pinset, PinMerger {
     }
 
     private CompletionStage<Pin> place(Pin pin, @Nullable Pin existing, ClusterSettings settings) {
+        refuseIfBlocked(pin, existing);
         Pin prepared = allocator.validate(pin);
         if (prepared.type() == PinType.META || !prepared.allocations().isEmpty() || prepared.isEverywhere()) {
             return mover.write(prepared, existing);
@@ -124,7 +129,7 @@ public final class PinsetService implements Pinset, PinMerger {
     public CompletionStage<Result> mergePath(String path, PinOptions options, PinMerge merge) {
         return calls.call(() -> {
             PinRules.checkWritable(config.get().settings());
-            return resolve(path).thenCompose(cid -> merge(Pin.of(cid, options), merge));
+            return resolve(unblocked(path)).thenCompose(cid -> merge(Pin.of(cid, options), merge));
         });
     }
 
@@ -132,7 +137,7 @@ public final class PinsetService implements Pinset, PinMerger {
     public CompletionStage<Pin> pinPath(String path, PinOptions options) {
         return calls.call(() -> {
             PinRules.checkWritable(config.get().settings());
-            return resolve(path).thenCompose(cid -> pin(Pin.of(cid, options)));
+            return resolve(unblocked(path)).thenCompose(cid -> pin(Pin.of(cid, options)));
         });
     }
 
@@ -150,6 +155,22 @@ public final class PinsetService implements Pinset, PinMerger {
         return bare.isPresent()
                 ? CompletableFuture.completedFuture(bare.get())
                 : swarm.call(node -> node.resolve(parsed.toString()));
+    }
+
+    /** A pin that exists can still be changed, for example to let it expire. */
+    private void refuseIfBlocked(Pin pin, @Nullable Pin existing) {
+        Denylist rules = existing == null ? denylist.now() : null;
+        if (rules != null) {
+            rules.check(pin.cid());
+        }
+    }
+
+    private String unblocked(String path) {
+        Denylist rules = denylist.now();
+        if (rules != null && parse(path).bareCid().isEmpty()) {
+            rules.check(parse(path));
+        }
+        return path;
     }
 
     private static IpfsPath parse(String path) {

@@ -376,8 +376,8 @@ class PeerInitializerTest {
         Set<String> ports = new HashSet<>();
         reading.listeners().forEach(one -> ports.add(one.address().value("tcp").orElseThrow()));
         assertThat(reading.faults()).isEmpty();
-        assertThat(reading.listeners()).hasSize(6);
-        assertThat(ports).hasSize(6).doesNotContain("9094", "9095", "9096", "9097", "4001", "5001", "0");
+        assertThat(reading.listeners()).hasSize(7);
+        assertThat(ports).hasSize(7).doesNotContain("9094", "9095", "9096", "9097", "4001", "5001", "8080", "0");
         Map<?, ?> api = (Map<?, ?>)
                 Objects.requireNonNull(JsonTree.parseObject(service()).get("api"));
         assertThat(((Map<?, ?>) api.get("ipfsproxy")).get("node_multiaddress"))

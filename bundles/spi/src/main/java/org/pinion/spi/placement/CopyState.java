@@ -14,6 +14,7 @@
 package org.pinion.spi.placement;
 
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.pintracker.PinErrors;
 
 /** What a peer reports about its copy of a pin. */
@@ -61,7 +62,9 @@ public enum CopyState {
         if (PinErrors.isDiskFull(error)) {
             return NO_SPACE;
         }
-        return attempts > MAX_ATTEMPTS && !PinErrors.isPermanent(error) ? KEEPS_FAILING : FAILED;
+        // Blocked content would fail on the next peer too.
+        boolean isPeersFault = !PinErrors.isPermanent(error) && !error.contains(Denylist.REFUSAL);
+        return attempts > MAX_ATTEMPTS && isPeersFault ? KEEPS_FAILING : FAILED;
     }
 
     /** Whether the peer is working on the copy. */

@@ -27,10 +27,12 @@ import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.denylist.Denylist;
 
 /**
  * Reads blocks from the local blockstore, or else from the network. While blocks are read in depth-first order, the next
- * ones are prefetched; {@link #close} cancels those fetches. For one thread.
+ * ones are prefetched; {@link #close} cancels those fetches. A block that the origin's denylist blocks fails with
+ * status 410. For one thread.
  */
 public final class BlockFetcher implements BlockSource, AutoCloseable {
     private static final int MAX_UPCOMING = 20_000;
@@ -39,6 +41,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     private final BlockOrigin origin;
     private final RequestDeadline deadline;
     private final boolean offline;
+    private final Denylist denylist;
     private final Map<Cid, CompletableFuture<byte[]>> ahead = new LinkedHashMap<>();
     private final Deque<Cid> upcoming = new ArrayDeque<>();
     private final Set<Cid> expected = new HashSet<>();
@@ -53,10 +56,21 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         this(origin, deadline, false);
     }
 
-    private BlockFetcher(BlockOrigin origin, RequestDeadline deadline, boolean offline) {
+    /** With {@code offline}, a block that is not local to the origin is a {@link KuboApiException}. */
+    public BlockFetcher(BlockOrigin origin, RequestDeadline deadline, boolean offline) {
+        this(origin, deadline, offline, origin.denylist());
+    }
+
+    private BlockFetcher(BlockOrigin origin, RequestDeadline deadline, boolean offline, Denylist denylist) {
+        this.denylist = denylist;
         this.origin = origin;
         this.deadline = deadline;
         this.offline = offline;
+    }
+
+    /** Reads stored blocks even if they are blocked, for a walk of pins that sends no content. */
+    public static BlockFetcher ofPins(EmbeddedNode node, RequestDeadline deadline) {
+        return new BlockFetcher(new NodeOrigin(node), deadline, true, Denylist.NONE);
     }
 
     @Override
@@ -73,6 +87,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         deadline.step();
         // Every walk reads its blocks here, so it stops when its client disconnects, even while it writes nothing.
         deadline.left();
+        denylist.check(cid);
         if (cid.multihash().code() == Multihash.IDENTITY) {
             return cid.multihash().digest();
         }
@@ -97,7 +112,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
 
     private byte[] fetch(Cid cid) {
         if (offline) {
-            throw new KuboApiException("block was not found locally (offline): ipld: could not find " + cid);
+            throw KuboApiException.notLocal(cid);
         }
         CompletableFuture<byte[]> want = ahead.remove(cid);
         if (want == null) {
@@ -120,9 +135,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     }
 
     private void expect(Cid cid, byte[] data) {
-        // Canonical dag-pb has its links before its data, so this is a leaf, and decoding it would only copy it.
-        boolean leaf = cid.codec() == Cid.DAG_PB && data.length > 0 && data[0] == DAG_PB_DATA_TAG;
-        if (leaf || cid.codec() == Cid.RAW) {
+        if ((cid.codec() == Cid.DAG_PB && isDagPbLeaf(data)) || cid.codec() == Cid.RAW) {
             return;
         }
         List<Cid> links;
@@ -141,6 +154,11 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         }
     }
 
+    /** Canonical dag-pb has its links before its data, so this needs no decoding, which would copy the block. */
+    static boolean isDagPbLeaf(byte[] data) {
+        return data.length > 0 && data[0] == DAG_PB_DATA_TAG;
+    }
+
     private void fetchAhead() {
         ahead.values().removeIf(want -> want.isDone() && want.isCompletedExceptionally());
         int limit = origin.maxPrefetches();
@@ -149,7 +167,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
             if (ahead.size() >= limit || looked++ >= limit) {
                 return;
             }
-            if (!ahead.containsKey(next) && !origin.isLocal(next)) {
+            if (!ahead.containsKey(next) && !origin.isLocal(next) && !denylist.blocks(next)) {
                 ahead.put(next, origin.fetch(next));
             }
         }
@@ -175,6 +193,11 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         @Override
         public CompletableFuture<byte[]> fetch(Cid cid) {
             return node.fetching().getBlock(cid);
+        }
+
+        @Override
+        public Denylist denylist() {
+            return node.denylist();
         }
     }
 }

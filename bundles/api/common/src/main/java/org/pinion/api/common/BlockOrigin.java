@@ -16,6 +16,7 @@ package org.pinion.api.common;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.denylist.Denylist;
 
 /** Where a {@link BlockFetcher} gets its blocks. Called on the fetcher's thread. Blocks must match their CIDs. */
 public interface BlockOrigin {
@@ -31,6 +32,11 @@ public interface BlockOrigin {
     /** Waits for a fetch that {@link #fetch} started; fails like {@link EmbeddedNode#await}. */
     default byte[] await(Cid cid, CompletableFuture<byte[]> fetch, RequestDeadline deadline) {
         return EmbeddedNode.await(fetch, deadline);
+    }
+
+    /** The blocks that are refused wherever they are. */
+    default Denylist denylist() {
+        return Denylist.NONE;
     }
 
     /** How many blocks may be prefetched at present. A block has at most 2 MiB, usually 256 KiB. */

@@ -120,6 +120,12 @@ public final class ContentResponse {
         return range;
     }
 
+    /** Makes this an error page of the given size, to which no range applies. */
+    public ContentResponse asError(int errorStatus, long size) {
+        status = errorStatus;
+        return header("Content-Length", Long.toString(size));
+    }
+
     /** Sends the requested range of these bytes. */
     public void send(byte[] data) throws IOException {
         ByteRange range = selectRange(data.length);

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import org.osgi.framework.BundleContext;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
@@ -36,10 +37,6 @@ import org.pinion.spi.part.Parts;
  * bounded time for its service and then throws a {@link ClusterException}. Any thread.
  */
 public final class EmbeddedNode implements AutoCloseable {
-    /** The reason for refusing an {@code /ipns/} path. */
-    public static final String NO_IPNS =
-            "the embedded IPFS node has no /ipns; resolve the name elsewhere and use /ipfs/<cid>";
-
     private final Parts parts;
     private final Part<IpfsConnector> connector;
     private final Part<IpfsBlocks> fetching;
@@ -47,6 +44,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private final Part<NodeBlocks> blocks;
     private final Part<NodeNetwork> network;
     private final Part<NodePins> pins;
+    private final CurrentDenylist denylist;
     private final Part<NameResolver> names;
     private final Part<IpnsRouting> ipns;
 
@@ -59,6 +57,7 @@ public final class EmbeddedNode implements AutoCloseable {
         blocks = parts.of(NodeBlocks.class);
         network = parts.of(NodeNetwork.class);
         pins = parts.of(NodePins.class);
+        denylist = new CurrentDenylist(parts);
         names = parts.of(NameResolver.class);
         ipns = parts.of(IpnsRouting.class);
     }
@@ -107,6 +106,11 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Gets and publishes IPNS records. */
     public IpnsRouting ipns() {
         return ipns.get();
+    }
+
+    /** The content that must not be served; this never waits for a service. */
+    public Denylist denylist() {
+        return denylist.get();
     }
 
     /** The message names the node's section, because the operator may not have configured it. */

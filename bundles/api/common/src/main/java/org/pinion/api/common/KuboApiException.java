@@ -13,10 +13,13 @@
  */
 package org.pinion.api.common;
 
+import org.pinion.ipld.multiformats.Cid;
+
 /** A request failed. Clients display the message; it is Kubo's wherever they may match on it. */
 public final class KuboApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final String TIMEOUT = "context deadline exceeded";
+    private static final String NOT_LOCAL = "block was not found locally (offline): ipld: could not find ";
 
     /** A failure without a cause. */
     public KuboApiException(String message) {
@@ -36,6 +39,16 @@ public final class KuboApiException extends RuntimeException {
     /** The client has disconnected, or the server is stopping. */
     static KuboApiException cancelled() {
         return new KuboApiException("context canceled");
+    }
+
+    /** A block is not stored, and may not be fetched. */
+    static KuboApiException notLocal(Cid block) {
+        return new KuboApiException(NOT_LOCAL + block);
+    }
+
+    /** Whether a block was not stored, and could not be fetched because the request was offline. */
+    public boolean isNotLocal() {
+        return String.valueOf(getMessage()).startsWith(NOT_LOCAL);
     }
 
     /** Whether the request's timeout has expired. */

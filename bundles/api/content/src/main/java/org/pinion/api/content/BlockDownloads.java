@@ -49,6 +49,7 @@ final class BlockDownloads implements AutoCloseable {
 
     private final ContentServices services;
     private final Workers workers;
+    private final MemberNodes memberNodes;
     private final AtomicInteger readers = new AtomicInteger();
 
     /** For each location, its unfinished downloads in order; the first ones are running. Guarded by itself. */
@@ -59,6 +60,7 @@ final class BlockDownloads implements AutoCloseable {
 
     BlockDownloads(ContentServices services) {
         this.services = services;
+        this.memberNodes = new MemberNodes(services);
         this.workers = services.executors().workers("api.content.blocks", MAX_RUNNING, MAX_WAITING);
     }
 
@@ -94,12 +96,26 @@ final class BlockDownloads implements AutoCloseable {
         }
     }
 
+    /** Counts a request whose API has a limit of its own; it must call {@link #leave}. */
+    void enterUnlimited() {
+        readers.incrementAndGet();
+    }
+
+    MemberNodes memberNodes() {
+        return memberNodes;
+    }
+
     void leave() {
         readers.decrementAndGet();
     }
 
-    int maxPrefetches() {
-        return Math.max(1, Math.min(MAX_PREFETCHES, SHARED_PREFETCHES / Math.max(1, readers.get())));
+    /** Bitswap needs no thread for a block, so it can have more under way. */
+    int maxPrefetches(boolean byBitswap) {
+        return Math.max(
+                1,
+                Math.min(
+                        byBitswap ? SHARED_PREFETCHES : MAX_PREFETCHES,
+                        SHARED_PREFETCHES / Math.max(1, readers.get())));
     }
 
     @Nullable
@@ -122,6 +138,14 @@ final class BlockDownloads implements AutoCloseable {
                     download, () -> BlockQueries.download(services.queries().get(), member.peer(), cid, timeout)));
         } else if (location == BlockLocation.Node.STORAGE) {
             submit(new Job(download, () -> services.readStored(cid)));
+        } else if (location != BlockLocation.Node.NETWORK) {
+            follow(
+                    download,
+                    services.retrieval()
+                            .call(node -> location == BlockLocation.Node.MEMBER_NODES
+                                    ? node.fetchFromMembers(cid)
+                                    : node.fetchFromNetwork(cid))
+                            .toCompletableFuture());
         } else if (services.blockstore().now() != null) {
             fetchFromNetwork(download, cid);
         } else {
@@ -186,7 +210,10 @@ final class BlockDownloads implements AutoCloseable {
             download.completeExceptionally(new ClusterException(ErrorCode.UNAVAILABLE, "it is not running"));
             return;
         }
-        CompletableFuture<byte[]> fetch = network.getBlock(cid);
+        follow(download, network.getBlock(cid));
+    }
+
+    private static void follow(Download download, CompletableFuture<byte[]> fetch) {
         fetch.whenComplete((data, failure) -> {
             if (failure == null) {
                 download.complete(data);

@@ -22,7 +22,11 @@ sealed interface BlockLocation {
         /** Its own storage. */
         STORAGE,
         /** Other IPFS nodes, by bitswap. The node stores what it fetches until its next garbage collection. */
-        NETWORK
+        NETWORK,
+        /** Like {@link #NETWORK}, but the node stores nothing. */
+        NETWORK_UNSTORED,
+        /** The nodes of the members, by bitswap, which is several times faster than a query. The node stores nothing. */
+        MEMBER_NODES
     }
 
     /** The storage of another peer's IPFS node. */

@@ -51,7 +51,8 @@ final class BlockQueries implements QueryHandler {
     /** The response is empty if the block is missing. Otherwise it has the block in parts, or only its size for a probe. */
     @Override
     public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
-        byte[] data = services.readStored(Cid.parse(String.valueOf(request.get("cid"))));
+        Cid cid = Cid.parse(String.valueOf(request.get("cid")));
+        byte[] data = services.denylist().get().blocks(cid) ? null : services.readStored(cid);
         if (data == null) {
             return Cursor.empty();
         }

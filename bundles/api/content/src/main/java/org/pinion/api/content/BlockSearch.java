@@ -30,14 +30,10 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.HttpStatusException;
-import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds one block. It tries the likely locations, then the members that say that they have the block, then the IPFS
@@ -45,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * costs one second and not a timeout. For one thread.
  */
 final class BlockSearch {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.content");
     private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_NAMED_PEERS = 5;
@@ -54,6 +49,7 @@ final class BlockSearch {
     private final ContentServices services;
     private final Cid cid;
     private final Duration timeout;
+    private final BlockLocation.Node lastResort;
     private final Deque<BlockLocation> candidates = new ArrayDeque<>();
     private final Map<BlockLocation, Download> started = new HashMap<>();
 
@@ -65,8 +61,17 @@ final class BlockSearch {
 
     private boolean probed;
 
-    /** @param likely the locations to try first, in order */
-    BlockSearch(BlockDownloads downloads, Cid cid, Duration timeout, List<BlockLocation> likely) {
+    /**
+     * @param likely the locations to try first, in order
+     * @param lastResort how the IPFS node is asked when no member has the block
+     */
+    BlockSearch(
+            BlockDownloads downloads,
+            Cid cid,
+            Duration timeout,
+            List<BlockLocation> likely,
+            BlockLocation.Node lastResort) {
+        this.lastResort = lastResort;
         this.downloads = downloads;
         this.services = downloads.services();
         this.cid = cid;
@@ -125,9 +130,9 @@ final class BlockSearch {
             watch(downloads.start(candidates.remove(), cid, timeout));
         } else if (!probed) {
             probeMembers();
-        } else if (mayUseNetwork && !started.containsKey(BlockLocation.Node.NETWORK)) {
+        } else if (mayUseNetwork && !started.containsKey(lastResort)) {
             connectToUnansweringMembers();
-            watch(downloads.start(BlockLocation.Node.NETWORK, cid, timeout));
+            watch(downloads.start(lastResort, cid, timeout));
         } else {
             return false;
         }
@@ -161,26 +166,16 @@ final class BlockSearch {
 
     /** Peers of IPFS Cluster, older releases and peers that do not trust this one share their blocks only by bitswap. */
     private void connectToUnansweringMembers() {
-        Peers peers = services.peers().now();
-        IpfsSwarm swarm = services.swarm().now();
-        if (peers == null || swarm == null) {
-            return;
-        }
         probes.forEach((peer, probe) -> {
             if (probe.isCompletedExceptionally()) {
-                peers.ipfsId(peer)
-                        .thenCompose(node -> swarm.connect(node.addresses()))
-                        .exceptionally(failure -> {
-                            LOG.debug("cannot connect to the IPFS node of {}", peer, failure);
-                            return null;
-                        });
+                downloads.memberNodes().connect(peer);
             }
         });
     }
 
     private HttpStatusException missing() {
         StringBuilder text = new StringBuilder("block " + cid + " is missing: no reachable peer sent it");
-        Download network = started.get(BlockLocation.Node.NETWORK);
+        Download network = started.get(lastResort);
         Throwable failure =
                 network == null ? null : network.handle((data, e) -> e).getNow(null);
         if (failure == null) {

@@ -16,8 +16,10 @@ package org.pinion.api.content;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.BlockedPathFilter;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.ContentSniffer;
 import org.pinion.api.common.EmbeddedNode;
@@ -25,6 +27,8 @@ import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.MediaTypes;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.DirectoryEntry;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
@@ -33,8 +37,10 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.names.ResolvedName;
 
 /** The resolved target of one request, and the blocks below it. For one thread. */
 final class ContentRead implements AutoCloseable {
@@ -66,23 +72,33 @@ final class ContentRead implements AutoCloseable {
         ContentTarget target = ContentTarget.parse(
                 exchange.request().parameter(PATH),
                 () -> services.pins().get(exchange.caller()),
-                path -> EmbeddedNode.await(
-                                services.resolver().get().resolve(path),
-                                RequestDeadline.unlimited(services.executors()).endingWith(exchange))
-                        .path());
+                path -> resolveName(path, services, exchange));
+        services.denylist().get().check(IpfsPath.parse(target.path()));
         RequestDeadline deadline =
                 RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
-        BlockFetcher fetcher = new BlockFetcher(new ClusterBlocks(downloads, timeout), deadline);
+        BlockFetcher fetcher =
+                new BlockFetcher(new ClusterBlocks(downloads, timeout, BlockLocation.Node.NETWORK), deadline);
         downloads.enter();
         ContentRead read = new ContentRead(downloads, target, fetcher);
         try {
             read.cid = new UnixFsReader(fetcher::getWithoutChildren)
                     .resolve(target.root(), String.join("/", target.names()));
+            services.denylist().get().check(read.cid);
             return read;
         } catch (IOException | RuntimeException | Error failure) {
             read.close();
             throw failure;
         }
+    }
+
+    private static IpfsPath resolveName(IpfsPath name, ContentServices services, Exchange exchange) {
+        Denylist denylist = services.denylist().get();
+        denylist.check(name);
+        ResolvedName resolved = EmbeddedNode.await(
+                services.resolver().get().resolve(name),
+                RequestDeadline.unlimited(services.executors()).endingWith(exchange));
+        resolved.chain().forEach(denylist::check);
+        return resolved.path();
     }
 
     private static Duration blockTimeout(String text) {
@@ -132,6 +148,12 @@ final class ContentRead implements AutoCloseable {
         return latest.data();
     }
 
+    /** The blocks for an archive of the target; it fails at a blocked path. */
+    BlockSource archiveBlocks() {
+        return BlockedPathFilter.of(
+                this::block, downloads.services().denylist().get(), List.of(IpfsPath.parse(target.path())), cid);
+    }
+
     UnixFsReader files() {
         return new UnixFsReader(this::block);
     }
@@ -141,9 +163,10 @@ final class ContentRead implements AutoCloseable {
         return NodeSummary.of(cid, block(cid));
     }
 
-    /** Describes an entry of a directory. The link to a raw block has all that is needed. */
+    /** Describes an entry of a directory. The link to a raw block has all that is needed, and a blocked entry counts as a file. */
     NodeSummary summary(DirectoryEntry entry) throws IOException {
-        return entry.cid().codec() == Cid.RAW && entry.cumulativeBytes() > 0
+        return (entry.cid().codec() == Cid.RAW && entry.cumulativeBytes() > 0)
+                        || downloads.services().denylist().get().blocks(entry.cid())
                 ? NodeSummary.ofRawLink(entry)
                 : NodeSummary.of(entry.cid(), fetcher.getWithoutChildren(entry.cid()));
     }

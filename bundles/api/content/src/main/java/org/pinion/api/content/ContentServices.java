@@ -14,6 +14,7 @@
 package org.pinion.api.content;
 
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.CurrentDenylist;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -24,6 +25,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsnode.NodeBlocks;
+import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -32,7 +34,7 @@ import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.state.PinIndexes;
 
 /**
- * The services that reading uses. Each may be absent for a while, and {@code blockstore} is present only with the embedded
+ * The services that reading uses. Each may be absent for a while, and {@code blockstore} and {@code retrieval} are present only with the embedded
  * node.
  */
 record ContentServices(
@@ -42,6 +44,8 @@ record ContentServices(
         Part<IpfsConnector> connector,
         Part<IpfsBlocks> network,
         Part<IpfsSwarm> swarm,
+        Part<NodeRetrieval> retrieval,
+        CurrentDenylist denylist,
         Part<PeerQueries> queries,
         Part<PeerNames> names,
         Part<Peers> peers,
@@ -55,6 +59,8 @@ record ContentServices(
                 parts.of(IpfsConnector.class),
                 parts.of(IpfsBlocks.class),
                 parts.of(IpfsSwarm.class),
+                parts.of(NodeRetrieval.class),
+                new CurrentDenylist(parts),
                 parts.of(PeerQueries.class),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),

@@ -20,6 +20,7 @@ import org.pinion.api.common.CarArchive;
 import org.pinion.api.common.ContentResponse;
 import org.pinion.ipld.dag.tar.UnixFsTar;
 import org.pinion.ipld.dag.tar.UnsafeEntryException;
+import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -90,7 +91,7 @@ final class InertResponses {
         String name = fileName(read);
         archive(exchange, read, TAR, ".tar", out -> {
             try {
-                UnixFsTar.write(read.files(), read.cid(), name, out, nowSeconds);
+                UnixFsTar.write(new UnixFsReader(read.archiveBlocks()), read.cid(), name, out, nowSeconds);
             } catch (UnsafeEntryException unsafe) {
                 // With this type, the client gets the reason as long as nothing has been sent.
                 throw ContentRead.translate(unsafe);
@@ -105,7 +106,7 @@ final class InertResponses {
                 read,
                 CarArchive.MEDIA_TYPE,
                 ".car",
-                out -> CarArchive.write(new DagWalker(read::block), read.cid(), cid -> true, out));
+                out -> CarArchive.write(new DagWalker(read.archiveBlocks()), read.cid(), cid -> true, out));
     }
 
     private static void archive(

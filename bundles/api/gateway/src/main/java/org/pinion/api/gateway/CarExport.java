@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.car.CarWriter;
@@ -45,11 +46,15 @@ final class CarExport {
         return data;
     }
 
-    /** Writes the archive. After a failure it ends in a way that CAR readers reject. */
-    void write(OutputStream out, Cid end, ResponseFormat format) throws IOException {
+    /**
+     * Writes the archive. After a failure it ends in a way that CAR readers reject.
+     *
+     * @param filter wraps the source of the archive's blocks, and may refuse them
+     */
+    void write(OutputStream out, Cid end, ResponseFormat format, UnaryOperator<BlockSource> filter) throws IOException {
         CarWriter car = new CarWriter(out, List.of(end));
         try {
-            readBlocks(cid -> export(cid, car, format.dups()), end, format);
+            readBlocks(filter.apply(cid -> export(cid, car, format.dups())), end, format);
         } catch (IOException | RuntimeException failure) {
             car.abort(failure);
             throw failure;

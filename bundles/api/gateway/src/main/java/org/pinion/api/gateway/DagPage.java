@@ -24,10 +24,14 @@ import org.pinion.ipld.multiformats.Cid;
 
 /** The page that shows a dag-json or dag-cbor block to a browser, with its links clickable. */
 final class DagPage {
-    private DagPage() {}
+    private final Mount mount;
 
-    static void write(String path, Cid cid, BlockCodec codec, byte[] data, OutputStream out) throws IOException {
-        ListingPage.begin(out, path);
+    DagPage(Mount mount) {
+        this.mount = mount;
+    }
+
+    void write(String path, Cid cid, BlockCodec codec, byte[] data, OutputStream out) throws IOException {
+        ListingPage.begin(out, path, ListingPage.escaped(path));
         ListingPage.text(
                 out,
                 "<p>" + cid + " is a " + codec.name() + " block of " + data.length
@@ -42,7 +46,7 @@ final class DagPage {
     }
 
     /** The codecs limit how deeply values nest, and with it this recursion. */
-    private static void value(@Nullable Object value, OutputStream out) throws IOException {
+    private void value(@Nullable Object value, OutputStream out) throws IOException {
         if (value instanceof Map<?, ?> map) {
             ListingPage.text(out, "<dl>");
             for (Map.Entry<?, ?> field : map.entrySet()) {
@@ -58,7 +62,7 @@ final class DagPage {
             }
             ListingPage.text(out, "</ol>\n");
         } else if (value instanceof Cid link) {
-            ListingPage.text(out, "<a href=\"/ipfs/" + link + "\">" + link + "</a>");
+            ListingPage.text(out, ListingPage.cidLink(mount, link, ""));
         } else if (value instanceof byte[] bytes) {
             ListingPage.text(out, "<code>" + HexFormat.of().formatHex(bytes) + "</code>");
         } else {

@@ -15,10 +15,10 @@ package org.pinion.api.gateway;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -28,7 +28,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
@@ -49,6 +48,7 @@ import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Parts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,14 +67,16 @@ public final class GatewayApi implements HttpApi {
     static final String PID = "org.pinion.api.gateway";
 
     private static final Logger LOG = LoggerFactory.getLogger(PID);
-    /** The timeout for each block; a download may take any time while blocks keep arriving. */
-    private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String METHODS = "GET, HEAD, OPTIONS";
     private static final List<String> EXPOSED = List.of(
             "Content-Length", "Content-Range", "X-Chunked-Output", "X-Ipfs-Path", "X-Ipfs-Roots", "X-Stream-Output");
-    private static final int MAX_RUNNING = 64;
-    private static final int MAX_WAITING = 256;
+
+    /** A download occupies a thread while its client reads. Threads are started as they are needed. */
+    private static final int MAX_RUNNING = 256;
+
+    /** The highest value of {@code max_concurrent_requests}. */
+    private static final int MAX_WAITING = 4096;
 
     private final HttpSettingsReader reader;
     private volatile HttpSettings settings;
@@ -82,7 +84,11 @@ public final class GatewayApi implements HttpApi {
     private final EmbeddedNode node;
     private final Executors executors;
     private final Workers workers;
-    private final LookupCache cache = new LookupCache(LookupCache.ENTRIES);
+    private final Parts parts;
+    private final BlockCache fetched = new BlockCache();
+    private final GatewayHandler handler;
+    private final AtomicInteger requests = new AtomicInteger();
+    private volatile GatewaySettings serving;
 
     /** Validates the section. The node is looked up by the first request. */
     @Activate
@@ -91,17 +97,23 @@ public final class GatewayApi implements HttpApi {
             Map<String, Object> section,
             @Reference HttpSettingsReader reader,
             @Reference Executors executors) {
+        this.serving = GatewaySettings.of(section);
         this.reader = reader;
         this.settings = read(reader, section);
         this.access = AccessSettings.of(section).publicByDefault();
         this.node = new EmbeddedNode(context);
         this.executors = executors;
         this.workers = executors.workers("api.gateway", MAX_RUNNING, MAX_WAITING);
+        this.parts = new Parts(context);
+        this.handler = new GatewayHandler(GatewayServices.of(node, parts), fetched, executors);
+        fetched.setLimit(serving.cacheBytes());
     }
 
     /** Applies changed settings: the server reads them with the next request and reopens the listeners that differ. */
     @Modified
     void modified(Map<String, Object> section) {
+        serving = GatewaySettings.of(section);
+        fetched.setLimit(serving.cacheBytes());
         settings = read(reader, section);
         access = AccessSettings.of(section).publicByDefault();
     }
@@ -110,6 +122,7 @@ public final class GatewayApi implements HttpApi {
     @Deactivate
     void close() {
         node.close();
+        parts.close();
         workers.close();
     }
 
@@ -139,10 +152,12 @@ public final class GatewayApi implements HttpApi {
         return false;
     }
 
+    /** The routes take every request. So no other API can share the gateway's address, and with it the origin of its pages. */
     @Override
     public List<Route> routes() {
-        return Stream.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS")
-                .map(method -> new Route(method, method, "/{path...}", (NonBlockingHandler) this::start))
+        return Stream.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "CONNECT")
+                .flatMap(method -> Stream.of("/{path...}", "/")
+                        .map(path -> new Route(method, method, path, (NonBlockingHandler) this::start)))
                 .toList();
     }
 
@@ -159,11 +174,33 @@ public final class GatewayApi implements HttpApi {
             exchange.header("Allow", METHODS).header("Content-Length", "0");
             return exchange.write(ByteBuffer.allocate(0));
         }
-        if (!method.equals("GET") && !method.equals("HEAD")) {
+        if (method.equals("CONNECT")) {
+            // A client that uses the gateway as its proxy then sends its requests on this connection. Nothing is
+            // forwarded.
+            return exchange.write(ByteBuffer.allocate(0));
+        }
+        if (!method.equals("GET") && !method.equals("HEAD") && !DelegatedIpnsRequest.isPut(exchange)) {
             exchange.header("Allow", METHODS);
             return Exchanges.startText(exchange, 405, "Method " + method + " not allowed: read only access");
         }
-        return Exchanges.submit(workers, "too many requests are running; try again later", () -> run(exchange));
+        GatewaySettings current = serving;
+        if (requests.incrementAndGet() > current.maxRequests()) {
+            requests.decrementAndGet();
+            exchange.header("Retry-After", "1");
+            return Exchanges.startText(
+                    exchange,
+                    429,
+                    "the gateway has reached its limit of " + current.maxRequests()
+                            + " concurrent requests; try again later");
+        }
+        // The queue holds all admitted requests, so it refuses one only when the gateway is closing.
+        return Exchanges.submit(workers, "the gateway is stopping", () -> {
+            try {
+                run(exchange, current);
+            } finally {
+                requests.decrementAndGet();
+            }
+        });
     }
 
     /** Sends the CORS headers even without an {@code Origin}, because caches serve one response to all clients. */
@@ -205,29 +242,19 @@ public final class GatewayApi implements HttpApi {
         return Stream.concat(always.stream(), more.stream()).distinct().toList();
     }
 
-    private void run(Exchange exchange) throws IOException {
+    private void run(Exchange exchange, GatewaySettings current) throws IOException {
         RequestDeadline deadline =
-                RequestDeadline.perBlock(BLOCK_TIMEOUT, executors).endingWith(exchange);
-        boolean cached = exchange.request().header("cache-control").orElse("").contains("only-if-cached");
-        try (BlockFetcher blocks = new BlockFetcher(node, deadline, cached);
-                BlockFetcher local = new BlockFetcher(node, deadline, true)) {
-            if (GatewayRedirects.toCanonicalUrl(exchange)) {
-                return;
-            }
-            if (DelegatedRoutingRequest.matches(exchange)) {
-                DelegatedRoutingRequest.answer(exchange, node, deadline);
-            } else {
-                // A response without a body reads no content, so only its lookups show that the blocks are available.
-                boolean probe = cached || exchange.request().method().equals("HEAD");
-                new GatewayRequest(exchange, blocks, local, probe ? LookupCache.NONE : cache, deadline.epochSeconds())
-                        .answer();
-            }
+                RequestDeadline.perBlock(GatewayBlocks.BLOCK_TIMEOUT, executors).endingWith(exchange);
+        try {
+            handler.answer(exchange, RequestHost.of(exchange, settings.tls().isPresent()), current, deadline);
         } catch (HttpStatusException e) {
             refuse(exchange, e.status(), e);
         } catch (ClientGoneException e) {
             throw e.toClusterException();
         } catch (KuboApiException e) {
-            refuse(exchange, cached ? 412 : e.isTimeout() ? 504 : 500, e);
+            boolean isNotHere = current.scope() == GatewaySettings.Scope.LOCAL && e.isNotLocal();
+            int status = e.isTimeout() ? 504 : isNotHere ? 404 : 500;
+            refuse(exchange, GatewayHandler.isOnlyIfCached(exchange.request()) ? 412 : status, e);
         } catch (ClusterException e) {
             refuse(exchange, e.code() == ErrorCode.TIMEOUT ? 504 : e.code().httpStatus(), e);
         } catch (IOException | DagWalkException e) {
@@ -240,6 +267,12 @@ public final class GatewayApi implements HttpApi {
         if (exchange.isCommitted()) {
             // Only a broken connection shows the client that the response is incomplete.
             throw new ClusterException(ErrorCode.INTERNAL, String.valueOf(failure.getMessage()), failure);
+        }
+        if (status == 429) {
+            exchange.header("Retry-After", "1");
+        } else if (status == 404 || status == 410) {
+            // Caches may keep these without being told to, but a pin, a name or a rule can change at any time.
+            exchange.header("Cache-Control", "no-store");
         }
         Exchanges.sendText(exchange, status, String.valueOf(failure.getMessage()));
     }

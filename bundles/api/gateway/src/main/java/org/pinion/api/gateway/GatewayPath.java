@@ -13,72 +13,60 @@
  */
 package org.pinion.api.gateway;
 
-import java.io.IOException;
 import java.util.List;
-import org.pinion.api.common.EmbeddedNode;
-import org.pinion.api.common.KuboCodecs;
-import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
-import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
-import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.spi.endpoint.HttpStatusException;
 
-/** The content path of a gateway request, {@code /ipfs/<cid>/name/name}, with failures as HTTP statuses. */
-final class GatewayPath {
-    private final String text;
-    private final IpfsPath path;
-
+/**
+ * The content path of a gateway request, such as {@code /ipfs/<cid>/name/name}.
+ *
+ * @param text the normalized path, with its trailing slash if it has one
+ * @param parsed the same, with an inlined DNSLink name replaced by its domain
+ */
+record GatewayPath(String text, IpfsPath parsed) {
     /**
-     * Parses a decoded path. Dot segments and slashes that were percent-encoded are resolved here, but never across the CID:
-     * the URL would then show one root and deliver another.
+     * Parses a decoded path, with failures as HTTP statuses. Dot segments and slashes that were percent-encoded are resolved
+     * here, but never across the root: the URL would then show one root and deliver another.
      */
-    GatewayPath(String decoded) {
-        if ((decoded + "/").startsWith(IpfsPath.Namespace.IPNS.prefix())) {
-            throw new HttpStatusException(501, EmbeddedNode.NO_IPNS);
-        }
-        if (!(decoded + "/").startsWith(IpfsPath.Namespace.IPFS.prefix())) {
+    static GatewayPath of(Mount mount, String requestPath) {
+        String decoded = mount.root() + requestPath;
+        if (!(decoded + "/").startsWith(IpfsPath.Namespace.IPFS.prefix())
+                && !(decoded + "/").startsWith(IpfsPath.Namespace.IPNS.prefix())) {
             throw new HttpStatusException(404, "404 page not found");
         }
-        text = IpfsPath.normalize(decoded);
+        String text = IpfsPath.normalize(decoded);
         try {
-            String root =
-                    IpfsPath.Namespace.IPFS.prefix() + IpfsPath.parse(decoded).rootText() + "/";
+            IpfsPath given = IpfsPath.parse(decoded);
+            String root = given.namespace().prefix() + given.rootText() + "/";
             if (!(decoded + "/").startsWith(root)) {
                 throw invalid(decoded, "path does not have enough components");
             }
             if (!(text + "/").startsWith(root)) {
-                throw invalid(decoded, "\"..\" leads above the CID");
+                throw invalid(
+                        decoded,
+                        "\"..\" leads above the " + (given.namespace() == IpfsPath.Namespace.IPNS ? "name" : "CID"));
             }
-            path = IpfsPath.parse(text);
+            IpfsPath path = text.equals(decoded) ? given : IpfsPath.parse(text);
+            return new GatewayPath(text, mount.site().isEmpty() ? withDomain(path) : path);
         } catch (InvalidPathException e) {
             throw new HttpStatusException(400, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static IpfsPath withDomain(IpfsPath path) {
+        if (path.namespace() != IpfsPath.Namespace.IPNS || SubdomainLabels.key(path.rootText()) != null) {
+            return path;
+        }
+        return IpfsPath.parse(path.namespace().prefix() + SubdomainLabels.domain(path.rootText()))
+                .append(path.names());
     }
 
     private static HttpStatusException invalid(String path, String reason) {
         return new HttpStatusException(400, "invalid path \"" + path + "\": " + reason);
     }
 
-    ResolvedPath resolve(BlockSource blocks) throws IOException {
-        try {
-            return KuboCodecs.resolver(blocks).resolve(path);
-        } catch (NoSuchEntryException e) {
-            throw new HttpStatusException(404, "failed to resolve " + text + ": " + e.getMessage());
-        }
-    }
-
-    /** The normalized path, with its trailing slash if it has one. */
-    String text() {
-        return text;
-    }
-
     List<String> names() {
-        return path.names();
-    }
-
-    /** The last name; empty if the path has none. */
-    String lastName() {
-        return names().isEmpty() ? "" : names().get(names().size() - 1);
+        return parsed.names();
     }
 }

@@ -16,30 +16,30 @@ package org.pinion.api.gateway;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.api.common.Exchanges;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
 /** Redirects gateway requests to their canonical URL. */
 final class GatewayRedirects {
     private static final Pattern IPFS_URI = Pattern.compile("(ip[fn]s)://([^/].*)");
-    /** Characters that a browser reads differently in a URL; for example, it takes a backslash for a slash. */
-    private static final Pattern UNSAFE = Pattern.compile("[^\\x21-\\x7e]|[\\\\#]");
 
     private GatewayRedirects() {}
 
     /** Sends a redirect if the URL needs one that does not depend on the content, and returns whether it did. */
-    static boolean toCanonicalUrl(Exchange exchange) throws IOException {
+    static boolean toCanonicalUrl(Exchange exchange, Mount mount) throws IOException {
         Exchange.Request request = exchange.request();
         String path = rawPath(request);
-        String clean = path.equals("/ipfs") || path.equals("/ipns") ? path + "/" : IpfsPath.normalize(path);
+        boolean isNamespace = !mount.isIsolated() && (path.equals("/ipfs") || path.equals("/ipns"));
+        String clean = isNamespace ? path + "/" : IpfsPath.normalize(path);
         if (!clean.equals(path)) {
             redirect(exchange, 307, clean + rawQuery(request));
+        } else if (mount.isIsolated()) {
+            return false;
         } else if (path.startsWith("/ipfs/ipfs/") || path.startsWith("/ipfs/ipns/")) {
             // Some clients append a whole content path to the gateway's /ipfs/.
             redirect(exchange, 301, path.substring("/ipfs".length()) + rawQuery(request));
@@ -52,10 +52,55 @@ final class GatewayRedirects {
         return true;
     }
 
-    /** Redirects to the same URL with a trailing slash, against which the relative links of a page resolve. */
-    static void toTrailingSlash(Exchange exchange) throws IOException {
+    /** Redirects from the path gateway to the subdomain of the path's root. */
+    static void toSubdomain(Exchange exchange, RequestHost host, IpfsPath path) throws IOException {
+        String label = SubdomainLabels.of(path, host.isHttps());
+        String namespace = path.namespace().prefix().replace('/', '.');
+        redirect(exchange, 301, host.origin(label + namespace + host.name()) + belowRoot(exchange.request(), "/"));
+    }
+
+    /**
+     * Sends a redirect if a CID or an IPNS key has another spelling than the one that keeps a site in one origin and one cache,
+     * and returns whether it did. The path gateway leaves CIDs as they are.
+     */
+    static boolean toCanonicalRoot(Exchange exchange, RequestHost host, Mount mount, IpfsPath path) throws IOException {
         Exchange.Request request = exchange.request();
-        exchange.header("X-Ipfs-Path", request.path().replaceAll("[\\r\\n]", " "));
+        boolean isName = path.namespace() == IpfsPath.Namespace.IPNS;
+        Cid key = isName && mount.site().isEmpty() ? SubdomainLabels.key(path.rootText()) : null;
+        if (key == null && (isName || !mount.isIsolated())) {
+            return false;
+        }
+        String root = key != null && !mount.isIsolated() ? key.toString('k') : SubdomainLabels.of(path, host.isHttps());
+        if (root.equals(path.rootText())) {
+            return false;
+        }
+        if (mount.isIsolated()) {
+            String canonical = root + host.name().substring(path.rootText().length());
+            redirect(exchange, 301, host.origin(canonical) + rawPath(request) + rawQuery(request));
+        } else {
+            redirect(exchange, 302, path.namespace().prefix() + root + belowRoot(request, ""));
+        }
+        return true;
+    }
+
+    /** What follows the root in a URL of the path gateway, with the query. */
+    private static String belowRoot(Exchange.Request request, String ifNoPath) {
+        String[] parts = rawPath(request).split("/", 4);
+        return (parts.length == 4 ? "/" + parts[3] : ifNoPath) + rawQuery(request);
+    }
+
+    /** Sends the redirect of a {@code _redirects} rule. */
+    static void byRule(Exchange exchange, RedirectRules.Match rule) throws IOException {
+        redirect(
+                exchange,
+                rule.status(),
+                rule.location(rawQuery(exchange.request()).replaceFirst("^\\?", "")));
+    }
+
+    /** Redirects to the same URL with a trailing slash, against which the relative links of a page resolve. */
+    static void toTrailingSlash(Exchange exchange, GatewayPath path) throws IOException {
+        Exchange.Request request = exchange.request();
+        exchange.header("X-Ipfs-Path", path.text().replaceAll("[\\r\\n]", " "));
         redirect(exchange, 301, rawPath(request) + "/" + rawQuery(request));
     }
 
@@ -74,22 +119,20 @@ final class GatewayRedirects {
 
     private static void redirect(Exchange exchange, int status, String location) throws IOException {
         exchange.header("Location", location);
-        Exchanges.sendText(exchange, status, status == 301 ? "Moved Permanently" : "Temporary Redirect");
+        Exchanges.sendText(
+                exchange, status, status == 301 || status == 308 ? "Moved Permanently" : "Temporary Redirect");
     }
 
     /** The path as it was sent, with characters escaped that should have been. */
     static String rawPath(Exchange.Request request) {
         String target = request.rawTarget();
         int query = target.indexOf('?');
-        return UNSAFE.matcher(query < 0 ? target : target.substring(0, query))
-                .replaceAll(found -> HexFormat.of()
-                        .withPrefix("%")
-                        .withUpperCase()
-                        .formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
+        return UrlText.escapeUnsafe(query < 0 ? target : target.substring(0, query))
+                .replace("#", "%23");
     }
 
     private static String rawQuery(Exchange.Request request) {
         int query = request.rawTarget().indexOf('?');
-        return query < 0 ? "" : request.rawTarget().substring(query);
+        return query < 0 ? "" : UrlText.escapeUnsafe(request.rawTarget().substring(query));
     }
 }

@@ -42,74 +42,124 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
-/** One request for content under {@code /ipfs/}: chooses the representation and sends it. For one thread. */
+/** One request for content: resolves its path, chooses the representation and sends it. For one thread. */
 final class GatewayRequest {
-    private static final String IMMUTABLE = "public, max-age=29030400, immutable";
-
-    /** For generated pages, which change with the gateway's version. */
-    private static final String ONE_WEEK = "public, max-age=604800, stale-while-revalidate=2678400";
-
     /** Part of the ETag of generated pages; change it with their markup. */
-    private static final String PAGE_VERSION = "pinion2";
+    private static final String PAGE_VERSION = "pinion3";
 
     /** The end of the year 9999; HTTP dates cannot express later times. */
     private static final long LATEST_SECONDS = 253_402_300_799L;
 
     private final Exchange exchange;
     private final Exchange.Request request;
-    private final BlockSource blocks;
-    private final BlockSource local;
-    private final CarExport carExport;
-    private final UnixFsReader reader;
-    private final LookupCache cache;
-    private final long now;
+    private final Target target;
+    private final SiteRoot root;
     private final GatewayPath path;
     private final ResponseFormat format;
-    private final ResolvedPath resolved;
+    private final ContentReads reads;
+    private final BlockSource blocks;
+    private final UnixFsReader reader;
+    private final ContentLookup lookup;
+
+    /** What is served: the request's path, or the one that a rule of {@code _redirects} puts in its place. */
+    private List<String> names;
+
+    private ResolvedPath resolved;
+    private int status = 200;
 
     /**
-     * Validates the request and resolves its path.
+     * What a request asks for.
      *
-     * @param local gives the blocks that are stored here and never fetches one
      * @param now seconds since 1970, for archives of files without a modification time
      */
-    GatewayRequest(Exchange exchange, BlockSource blocks, BlockSource local, LookupCache cache, long now)
-            throws IOException {
-        this.cache = cache;
-        this.now = now;
+    record Target(Mount mount, GatewayPath path, SiteRoot root, ResponseFormat format, long now) {}
+
+    GatewayRequest(Exchange exchange, Target target, ContentReads reads) {
         this.exchange = exchange;
         this.request = exchange.request();
-        this.blocks = blocks;
-        this.local = local;
-        this.carExport = new CarExport(blocks);
+        this.target = target;
+        this.root = target.root();
+        this.path = target.path();
+        this.format = target.format();
+        this.reads = reads;
+        this.blocks = reads.blocks();
         this.reader = new UnixFsReader(blocks);
-        this.path = new GatewayPath(request.path());
-        if (request.header("service-worker").orElse("").equals("script")
-                && GatewayRedirects.rawPath(request).matches("/ipfs/[^/]+")) {
-            // The service worker of one root would intercept the requests for all other roots under /ipfs/.
-            throw new HttpStatusException(400, "navigator.serviceWorker: registration is not allowed for this scope");
-        }
-        this.format = ResponseFormat.of(request);
-        contentLocation(exchange, format);
-        // A CAR includes the blocks of its path, so it has to read them.
-        this.resolved = format.kind() == ResponseFormat.Kind.CAR
-                ? path.resolve(carExport::readPathBlock)
-                : cache.path(path.text(), () -> path.resolve(blocks));
+        this.lookup = new ContentLookup(root, reads);
+        this.names = path.names();
+        this.resolved = new ResolvedPath(List.of(root.path().root()), List.of());
     }
 
     void answer() throws IOException {
-        Cid end = resolved.target();
-        switch (format.kind()) {
-            case RAW -> raw(end);
-            case CAR -> car(end);
-            case TAR -> tar(end);
-            case DAG_JSON, DAG_CBOR, JSON, CBOR -> value(end, format.kind());
-            case FILES -> byCodec(end);
+        contentLocation(exchange, format);
+        try {
+            switch (format.kind()) {
+                case RAW -> raw(resolve());
+                case CAR -> car();
+                case TAR -> tar(resolve());
+                case DAG_JSON, DAG_CBOR -> value(resolve(), format.kind());
+                case JSON, CBOR, FILES -> forBrowser();
+                case IPNS_RECORD -> throw new IllegalStateException("a record is not content");
+            }
+        } catch (NoSuchEntryException e) {
+            throw new HttpStatusException(404, "failed to resolve " + path.text() + ": " + e.getMessage());
         }
     }
 
+    private Cid resolve() throws IOException {
+        resolved = lookup.find(names);
+        return resolved.target();
+    }
+
+    private void forBrowser() throws IOException {
+        Cid end;
+        try {
+            end = resolve();
+        } catch (NoSuchEntryException missing) {
+            // On the path gateway, a rule could redirect to any other site of the same origin.
+            RedirectRules.Match rule = target.mount().isIsolated() ? lookup.redirect(names) : null;
+            if (rule == null) {
+                throw missing;
+            }
+            apply(rule);
+            return;
+        }
+        if (format.kind() == ResponseFormat.Kind.FILES) {
+            byCodec(end);
+        } else {
+            value(end, format.kind());
+        }
+    }
+
+    private void apply(RedirectRules.Match rule) throws IOException {
+        if (rule.isRedirect()) {
+            limitCachingOfRedirect();
+            GatewayRedirects.byRule(exchange, rule);
+            return;
+        }
+        names = rule.names();
+        status = rule.status();
+        Cid end = resolve();
+        boolean isDirectory = lookup.stat(end).isDirectory();
+        Cid page = isDirectory ? lookup.index(names) : end;
+        if (page == null) {
+            throw new HttpStatusException(404, "a rule of _redirects leads to a directory without index.html");
+        }
+        file(page, end, isDirectory ? "index.html" : lastName());
+    }
+
+    /** Browsers keep a permanent redirect for good otherwise, although the next version of the site may differ. */
+    private void limitCachingOfRedirect() {
+        if (root.ttl() != null) {
+            exchange.header("Cache-Control", root.caching());
+        }
+    }
+
+    private String lastName() {
+        return names.isEmpty() ? "" : names.get(names.size() - 1);
+    }
+
     /** Gives a format that {@code Accept} selected a URL of its own, under which caches can store it. */
-    private static void contentLocation(Exchange exchange, ResponseFormat format) {
+    static void contentLocation(Exchange exchange, ResponseFormat format) {
         Exchange.Request request = exchange.request();
         Map<String, String> accepted = format.accepted();
         if (accepted == null) {
@@ -138,7 +188,7 @@ final class GatewayRequest {
     }
 
     private ContentResponse response(String etag) {
-        return response(etag, IMMUTABLE, null);
+        return response(etag, root.caching(), null);
     }
 
     private static ContentResponse typed(ContentResponse response, ResponseFormat.Kind kind) {
@@ -150,11 +200,15 @@ final class GatewayRequest {
         if (!response.sendIfNotModified()) {
             typed(response, ResponseFormat.Kind.RAW)
                     .disposition(true, cid + ".bin")
-                    .send(blocks.get(cid));
+                    .send(reads.linked().get(cid));
         }
     }
 
-    private void car(Cid end) throws IOException {
+    private void car() throws IOException {
+        // A CAR includes the blocks of its path, so it has to read them.
+        CarExport export = new CarExport(format.scope().equals("all") ? blocks : reads.linked());
+        resolved = lookup.walk(names, export::readPathBlock);
+        Cid end = resolved.target();
         ContentResponse response = response("W/\"" + end + ".car."
                 + Integer.toHexString(Objects.hash(
                         path.names(), format.order(), format.dups(), format.scope(), format.from(), format.to()))
@@ -167,9 +221,8 @@ final class GatewayRequest {
         typed(response, ResponseFormat.Kind.CAR)
                 .header("Content-Type", ResponseFormat.Kind.CAR.mediaType() + parameters)
                 .header("Accept-Ranges", "none")
-                .disposition(
-                        true, resolved.blocks().get(0) + (path.names().isEmpty() ? "" : "_" + path.lastName()) + ".car")
-                .send(out -> carExport.write(out, end, format));
+                .disposition(true, resolved.blocks().get(0) + (names.isEmpty() ? "" : "_" + lastName()) + ".car")
+                .send(out -> export.write(out, end, format, source -> lookup.forArchive(source, names, end)));
     }
 
     private void tar(Cid cid) throws IOException {
@@ -180,7 +233,8 @@ final class GatewayRequest {
         reader.stat(cid);
         typed(response, ResponseFormat.Kind.TAR).disposition(true, cid + ".tar").send(out -> {
             try {
-                UnixFsTar.write(reader, cid, cid.toString(), out, now);
+                UnixFsReader files = new UnixFsReader(lookup.forArchive(blocks, names, cid));
+                UnixFsTar.write(files, cid, cid.toString(), out, target.now());
             } catch (UnsafeEntryException e) {
                 throw new HttpStatusException(422, String.valueOf(e.getMessage()));
             }
@@ -205,7 +259,7 @@ final class GatewayRequest {
         if (!response.sendIfNotModified()) {
             typed(response, kind)
                     .disposition(!kind.isJson(), cid + (kind.isJson() ? ".json" : ".cbor"))
-                    .send(blocks.get(cid));
+                    .send(reads.linked().get(cid));
         }
     }
 
@@ -233,13 +287,13 @@ final class GatewayRequest {
         } else if (cid.codec() != Cid.RAW && cid.codec() != Cid.DAG_PB) {
             bytes(cid, "application/octet-stream", blocks.get(cid));
         } else {
-            UnixFsStat stat = cache.stat(cid, () -> reader.stat(cid));
+            UnixFsStat stat = lookup.stat(cid);
             if (stat.isDirectory()) {
                 directory(cid);
             } else if (stat.type() == UnixFsType.SYMLINK) {
                 bytes(cid, "inode/symlink", reader.symlinkBytes(cid));
             } else {
-                file(cid, cid, stat, path.lastName());
+                file(cid, cid, lastName());
             }
         }
     }
@@ -261,20 +315,27 @@ final class GatewayRequest {
     }
 
     /** @param shownAs what the path leads to: the file itself, or the directory whose index it is */
-    private void file(Cid cid, Cid shownAs, UnixFsStat stat, String name) throws IOException {
+    private void file(Cid cid, Cid shownAs, String name) throws IOException {
+        UnixFsStat stat = lookup.stat(cid);
         UnixFsNode.Mtime mtime = stat.mtime();
-        long seconds = mtime == null ? 0 : mtime.seconds();
+        // A name can be rolled back to an older file, which If-Modified-Since would take for unchanged.
+        long seconds = mtime == null || root.ttl() != null ? 0 : mtime.seconds();
         ContentResponse response = response(
                 "\"" + shownAs + "\"",
-                IMMUTABLE,
+                root.caching(),
                 seconds > 0 && seconds <= LATEST_SECONDS ? Instant.ofEpochSecond(seconds) : null);
-        if (response.sendIfNotModified()) {
+        ByteRange range;
+        if (status != 200) {
+            response.asError(status, stat.fileBytes());
+            range = new ByteRange(0, stat.fileBytes());
+        } else if (response.sendIfNotModified()) {
             return;
+        } else {
+            range = response.selectRange(stat.fileBytes());
         }
-        ByteRange range = response.selectRange(stat.fileBytes());
         String type = MediaTypes.ofName(request.parameter("filename").isEmpty() ? name : request.parameter("filename"));
         if (type == null) {
-            type = new FileHeadReader(blocks, local, cache).sniff(cid, stat.fileBytes(), range);
+            type = new FileHeadReader(blocks, reads.local(), reads.cache()).sniff(cid, stat.fileBytes(), range);
         }
         if (type != null) {
             response.header("Content-Type", type);
@@ -286,7 +347,8 @@ final class GatewayRequest {
     private boolean redirectedToTrailingSlash() throws IOException {
         boolean missing = !GatewayRedirects.rawPath(request).endsWith("/");
         if (missing) {
-            GatewayRedirects.toTrailingSlash(exchange);
+            limitCachingOfRedirect();
+            GatewayRedirects.toTrailingSlash(exchange, path);
         }
         return missing;
     }
@@ -295,41 +357,30 @@ final class GatewayRequest {
         if (redirectedToTrailingSlash()) {
             return;
         }
-        Cid index;
-        try {
-            index = reader.resolve(cid, "index.html");
-        } catch (NoSuchEntryException none) {
-            listing(cid);
-            return;
-        }
-        UnixFsStat stat = cache.stat(index, () -> reader.stat(index));
-        if (stat.isDirectory()) {
-            listing(cid);
+        Cid index = lookup.index(names);
+        if (index != null) {
+            file(index, cid, "index.html");
         } else {
-            file(index, cid, stat, "index.html");
+            UnixFsReader entries = new UnixFsReader(reads.linked());
+            page("DirIndex", cid, out -> new ListingPage(target.mount(), path).write(cid, entries, out));
         }
-    }
-
-    private void listing(Cid cid) throws IOException {
-        page(
-                "DirIndex",
-                cid,
-                out -> ListingPage.write(path.text(), cid, !path.names().isEmpty(), reader, out));
     }
 
     private void dagPage(Cid cid) throws IOException {
         refuseValueInsideBlock();
-        byte[] data = blocks.get(cid);
+        byte[] data = reads.linked().get(cid);
         if (!redirectedToTrailingSlash()) {
             page(
                     "DagIndex",
                     cid,
-                    out -> DagPage.write(path.text(), cid, CodecRegistry.require(cid.codec()), data, out));
+                    out -> new DagPage(target.mount())
+                            .write(path.text(), cid, CodecRegistry.require(cid.codec()), data, out));
         }
     }
 
     private void page(String kind, Cid cid, ContentResponse.Content content) throws IOException {
-        ContentResponse response = response("\"" + kind + "-" + PAGE_VERSION + "_CID-" + cid + "\"", ONE_WEEK, null);
+        ContentResponse response =
+                response("\"" + kind + "-" + PAGE_VERSION + "_CID-" + cid + "\"", root.pageCaching(), null);
         if (!response.sendIfNotModified()) {
             response.header("Content-Type", MediaTypes.HTML)
                     .header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")

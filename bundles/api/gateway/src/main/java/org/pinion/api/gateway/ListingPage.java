@@ -15,45 +15,78 @@ package org.pinion.api.gateway;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The page that shows a directory without an {@code index.html}. */
 final class ListingPage {
-    private ListingPage() {}
+    private final Mount mount;
+    private final GatewayPath path;
+
+    ListingPage(Mount mount, GatewayPath path) {
+        this.mount = mount;
+        this.path = path;
+    }
 
     /** Writes the page row by row. */
-    static void write(String path, Cid cid, boolean hasParent, UnixFsReader reader, OutputStream out)
-            throws IOException {
-        begin(out, "Index of " + path);
+    void write(Cid cid, UnixFsReader reader, OutputStream out) throws IOException {
+        begin(out, "Index of " + path.text(), "Index of " + breadcrumbs());
         text(out, "<p>" + cid + "</p>\n<table>\n");
-        if (hasParent) {
-            text(out, "<tr><td><a href=\"..\">..</a></td><td></td><td></td></tr>\n");
+        String here = (mount.isIsolated() ? "" : rootUrl()) + UrlText.path(path.names()) + "/";
+        if (!path.names().isEmpty()) {
+            text(out, "<tr><td>" + link(here + "..", "..") + "</td><td></td><td></td></tr>\n");
         }
         reader.forEachEntry(cid, entry -> {
-            String name =
-                    URLEncoder.encode(entry.name(), StandardCharsets.UTF_8).replace("+", "%20");
+            String name = UrlText.encode(entry.name());
             text(
                     out,
-                    "<tr><td><a href=\"./" + name + "\">" + escaped(entry.name()) + "</a></td><td>"
-                            + entry.cumulativeBytes() + "</td><td><a href=\"/ipfs/" + entry.cid() + "?filename=" + name
-                            + "\">" + entry.cid() + "</a></td></tr>\n");
+                    "<tr><td>" + link(here + name, entry.name()) + "</td><td>" + entry.cumulativeBytes() + "</td><td>"
+                            + cidLink(mount, entry.cid(), "?filename=" + name) + "</td></tr>\n");
         });
         text(out, "</table>\n");
         end(out);
     }
 
+    private String rootUrl() {
+        return path.parsed().namespace().prefix() + UrlText.encode(path.parsed().rootText());
+    }
+
+    private String breadcrumbs() {
+        boolean isSite = !mount.site().isEmpty();
+        String url = isSite ? "//" + mount.site() : mount.links() + rootUrl();
+        StringBuilder html = new StringBuilder(path.parsed().namespace().prefix())
+                .append(link(isSite ? url + "/" : url, path.parsed().rootText()));
+        for (int i = 1; i <= path.names().size(); i++) {
+            html.append('/')
+                    .append(link(
+                            url + UrlText.path(path.names().subList(0, i)),
+                            path.names().get(i - 1)));
+        }
+        return html.toString();
+    }
+
+    private static String link(String url, String label) {
+        return "<a href=\"" + escaped(url) + "\">" + escaped(label) + "</a>";
+    }
+
+    /** A link to a CID. A site's own domain serves no other CID, so there it leads to the CID inspector, as in Kubo. */
+    static String cidLink(Mount mount, Cid cid, String query) {
+        String attributes = mount.links() == null
+                ? "https://cid.ipfs.tech/#" + cid + "\" target=\"_blank\" rel=\"noreferrer noopener"
+                : mount.links() + "/ipfs/" + cid + query;
+        return "<a class=\"ipfs-hash\" translate=\"no\" href=\"" + attributes + "\">" + cid + "</a>";
+    }
+
     /** Begins a generated page of the gateway. */
-    static void begin(OutputStream out, String heading) throws IOException {
-        String title = escaped(heading);
+    static void begin(OutputStream out, String title, String headingHtml) throws IOException {
         text(
                 out,
-                "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"><title>" + title + "</title>\n"
+                "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"><title>" + escaped(title)
+                        + "</title>\n"
                         + "<style>body{font-family:sans-serif;margin:2em;overflow-wrap:anywhere}"
                         + "td{padding:.1em 1em .1em 0}dt{font-weight:bold}</style></head>\n"
-                        + "<body><h1>" + title + "</h1>\n");
+                        + "<body><h1>" + headingHtml + "</h1>\n");
     }
 
     static void end(OutputStream out) throws IOException {

@@ -14,8 +14,6 @@
 package org.pinion.api.gateway;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
@@ -37,10 +35,13 @@ final class LookupCache {
     private static final int MAX_PATH_BLOCKS = 12;
     private static final int MAX_DIGEST_BYTES = 64;
 
-    private final int capacity;
-    private final Map<String, ResolvedPath> paths = leastRecentlyUsedFirst();
-    private final Map<Cid, UnixFsStat> stats = leastRecentlyUsedFirst();
-    private final Map<Cid, String> mediaTypes = leastRecentlyUsedFirst();
+    /** A file of rules has up to 64 KiB. */
+    private static final int MAX_REDIRECT_FILES = 16;
+
+    private final BoundedCache<String, ResolvedPath> paths;
+    private final BoundedCache<Cid, UnixFsStat> stats;
+    private final BoundedCache<Cid, String> mediaTypes;
+    private final BoundedCache<Cid, RedirectRules> redirects;
 
     /** Reads blocks to compute a value that is not cached. */
     interface Lookup<T> {
@@ -49,62 +50,59 @@ final class LookupCache {
 
     /** @param capacity the number of entries of each kind */
     LookupCache(int capacity) {
-        this.capacity = capacity;
-    }
-
-    private static <K, V> Map<K, V> leastRecentlyUsedFirst() {
-        return new LinkedHashMap<>(16, 0.75f, true);
+        paths = new BoundedCache<>(capacity);
+        stats = new BoundedCache<>(capacity);
+        mediaTypes = new BoundedCache<>(capacity);
+        redirects = new BoundedCache<>(Math.min(capacity, MAX_REDIRECT_FILES));
     }
 
     ResolvedPath path(String text, Lookup<ResolvedPath> lookup) throws IOException {
-        ResolvedPath resolved = get(paths, text);
+        ResolvedPath resolved = paths.get(text);
         if (resolved == null) {
             resolved = lookup.get();
             if (text.length() <= MAX_PATH_CHARS
                     && resolved.remainder().isEmpty()
                     && resolved.blocks().size() <= MAX_PATH_BLOCKS
                     && resolved.blocks().stream().allMatch(LookupCache::isShort)) {
-                put(paths, text, resolved);
+                paths.put(text, resolved);
             }
         }
         return resolved;
     }
 
     UnixFsStat stat(Cid cid, Lookup<UnixFsStat> lookup) throws IOException {
-        UnixFsStat stat = get(stats, cid);
+        UnixFsStat stat = stats.get(cid);
         if (stat == null) {
             stat = lookup.get();
             if (isShort(cid)) {
-                put(stats, cid, stat);
+                stats.put(cid, stat);
             }
         }
         return stat;
     }
 
+    RedirectRules redirects(Cid file, Lookup<RedirectRules> lookup) throws IOException {
+        RedirectRules rules = redirects.get(file);
+        if (rules == null) {
+            rules = lookup.get();
+            redirects.put(file, rules);
+        }
+        return rules;
+    }
+
     @Nullable
     String mediaType(Cid file) {
-        return get(mediaTypes, file);
+        return mediaTypes.get(file);
     }
 
     void putMediaType(Cid file, String type) {
         if (isShort(file)) {
-            put(mediaTypes, file, type);
+            mediaTypes.put(file, type);
         }
     }
 
     /** An identity CID contains its block, and can be as large. */
     private static boolean isShort(Cid cid) {
         return cid.multihash().digestSize() <= MAX_DIGEST_BYTES;
-    }
-
-    private synchronized <K, V> @Nullable V get(Map<K, V> entries, K key) {
-        return entries.get(key);
-    }
-
-    private synchronized <K, V> void put(Map<K, V> entries, K key, V value) {
-        entries.put(key, value);
-        if (entries.size() > capacity) {
-            entries.remove(entries.keySet().iterator().next());
-        }
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.CodecRegistry;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
@@ -62,6 +63,8 @@ record ResponseFormat(
         JSON("json", "application/json"),
         /** One block of CBOR with or without links; a file is served as with {@link #FILES}. */
         CBOR("cbor", "application/cbor"),
+        /** The signed record of an IPNS key. */
+        IPNS_RECORD("ipns-record", IpnsRecord.MEDIA_TYPE),
         /** The default: deserialized files and directory listings. */
         FILES("", "");
 
@@ -80,6 +83,11 @@ record ResponseFormat(
         /** Its name in the query. */
         String parameter() {
             return parameter;
+        }
+
+        /** Whether a client can verify the response, which a browser never runs. */
+        boolean isVerifiable() {
+            return this == RAW || this == CAR || this == IPNS_RECORD;
         }
 
         boolean isJson() {
@@ -107,9 +115,6 @@ record ResponseFormat(
                     .filter(known -> known.parameter.equals(wanted))
                     .findFirst()
                     .orElse(Kind.FILES);
-        }
-        if (wanted.equals("ipns-record")) {
-            throw new HttpStatusException(400, "format ipns-record needs an /ipns path");
         }
         boolean negotiated = kind == Kind.FILES;
         for (String header : request.headers().getOrDefault("accept", List.of())) {

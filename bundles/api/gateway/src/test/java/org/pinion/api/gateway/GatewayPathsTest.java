@@ -148,7 +148,7 @@ class GatewayPathsTest {
                 .contains("/ipfs/" + cid + "/");
         HttpResponse<byte[]> page = node.get("/ipfs/" + cid + "/", "Accept", "text/html");
         assertThat(header(page, "content-type")).contains("text/html");
-        assertThat(text(page)).contains("&lt;b&gt;", "&lt;i&gt;", "<a href=\"/ipfs/" + HELLO + "\">");
+        assertThat(text(page)).contains("&lt;b&gt;", "&lt;i&gt;", "href=\"/ipfs/" + HELLO + "\">");
         assertThat(node.get("/ipfs/" + cid + "/").headers().allValues("vary")).contains("Accept");
     }
 

@@ -55,7 +55,7 @@ class GatewayTest {
         HttpResponse<byte[]> bare = node.get("/ipfs/" + cid);
         assertThat(bare.statusCode()).isEqualTo(301);
         assertThat(bare.headers().firstValue("location")).contains("/ipfs/" + cid + "/");
-        assertThat(text(node.get("/ipfs/" + cid + "/"))).contains("./a.txt");
+        assertThat(text(node.get("/ipfs/" + cid + "/"))).contains("href=\"/ipfs/" + cid + "/a.txt\"");
         assertThat(node.get("/ipfs/" + HELLO + "?format=raw").body()).hasSize(14);
         assertThat(node.get("/ipfs/" + HELLO, "Accept", "application/vnd.ipld.raw")
                         .body())
@@ -156,7 +156,8 @@ class GatewayTest {
                 "/ipfs/|400",
                 "/ipfs/bad|400",
                 "/nothing|404",
-                "/ipns/example.org|501",
+                "/ipns/example.org|503",
+                "/ipns/no_name|400",
                 "/ipfs/" + HELLO + "/x|404",
                 "/ipfs/" + HELLO + "/%2e%2e/x|400",
                 "/ipfs/" + HELLO + "?format=ipns-record|400",

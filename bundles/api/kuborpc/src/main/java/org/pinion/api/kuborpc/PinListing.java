@@ -134,7 +134,7 @@ final class PinListing {
         VisitedCids roots = new VisitedCids();
         forEach(IpfsPinStatus.RECURSIVE, roots::add);
         forEach(IpfsPinStatus.DIRECT, roots::add);
-        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), true)) {
+        try (BlockFetcher blocks = BlockFetcher.ofPins(node, call.deadline())) {
             DagWalker walker = new DagWalker(blocks);
             forEach(
                     IpfsPinStatus.RECURSIVE,
@@ -184,7 +184,7 @@ final class PinListing {
     /** A recursive pin above a block, or an empty text. */
     private String holder(Cid wanted, KuboCall call) throws IOException {
         VisitedCids seen = new VisitedCids();
-        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), true);
+        try (BlockFetcher blocks = BlockFetcher.ofPins(node, call.deadline());
                 Cursor<IpfsPin> pins = node.connector().pins(EnumSet.of(IpfsPinStatus.RECURSIVE))) {
             DagWalker walker = new DagWalker(blocks, seen::add);
             for (IpfsPin pin = pins.next(); pin != null; pin = pins.next()) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -39,6 +40,7 @@ import org.pinion.ipfsconnector.embedded.gc.NodeGc;
 import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
+import org.pinion.ipfsconnector.embedded.network.NodeDenylist;
 import org.pinion.ipfsconnector.embedded.network.Peering;
 import org.pinion.ipfsconnector.embedded.pinstore.PinSizeScan;
 import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
@@ -69,6 +71,7 @@ import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -95,6 +98,7 @@ import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodePins;
+import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.ipfsnode.NodeRouting;
 import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.observations.Figure;
@@ -173,6 +177,7 @@ public final class EmbeddedIpfs
     private final CurrentRepo repos;
     private final RepairScheduler repairs;
     private final NodeGc gc;
+    private final ServiceRegistration<NodeRetrieval> retrieval;
     private volatile boolean isOpen;
     private final BlockCounts counts = new BlockCounts();
 
@@ -205,7 +210,8 @@ public final class EmbeddedIpfs
                             hosts,
                             exchanges,
                             DhtRecordRows.routings(routings, settings.routing(), this::datastoreOrNull),
-                            executors),
+                            executors,
+                            new NodeDenylist(parts.of(Denylist.class))),
                     this::blocksOrNull);
         } catch (RuntimeException e) {
             parts.close();
@@ -224,11 +230,14 @@ public final class EmbeddedIpfs
         putters = executors.workers("ipfsconnector.embedded.put", PUT_THREADS, 0);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
         peering = new Peering(network, executors.lane("ipfsconnector.embedded.peering", 1024));
-        routes = new NodeRoutingService(network.routing(), settings.announcements(), this::repoOrNull, executors);
+        routes = new NodeRoutingService(
+                network.routing(), settings.announcements(), this::repoOrNull, network::denylist, executors);
         repairs = new RepairScheduler(this::repoOrNull, parts.of(PinTracker.class), executors);
         push = new PushService(network, verified -> store(verified, true), executors);
         gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network, ticks), context, parts, executors);
         isOpen = true;
+        retrieval = context.registerService(
+                NodeRetrieval.class, new RetrievalService(network, repos, settings.pinTimeout(), executors), null);
         network.connect(settings.neighbours());
         peering.keep(settings.peers());
     }
@@ -236,6 +245,7 @@ public final class EmbeddedIpfs
     /** Stops running pins and closes the host. */
     @Deactivate
     void close() {
+        retrieval.unregister();
         repos.close();
         gc.close();
         repairs.close();
@@ -361,7 +371,7 @@ public final class EmbeddedIpfs
     private CompletableFuture<Void> store(Cursor<Block> blocks, boolean isVerified) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         putters.call(IpfsNetwork.BUSY, result, () -> {
-            try (Cursor<Block> counted = counts.count(blocks)) {
+            try (Cursor<Block> counted = counts.count(blocks.map(this::unblocked))) {
                 ticks.tick();
                 BlockWriter.write(counted, isVerified, repos.get().blocks(), result::isDone);
             }
@@ -372,6 +382,11 @@ public final class EmbeddedIpfs
         }
         result.whenComplete((none, failure) -> counts.ended(failure));
         return result;
+    }
+
+    private Block unblocked(Block block) {
+        network.denylist().check(block.cid());
+        return block;
     }
 
     @Override
@@ -501,6 +516,7 @@ public final class EmbeddedIpfs
 
     @Override
     public void put(Iterable<Block> blocks, Keep keep) {
+        blocks.forEach(this::unblocked);
         repos.get().blocks().put(blocks, keep instanceof HeldBlocks kept ? kept : null);
     }
 

@@ -58,6 +58,7 @@ import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostSettings;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Routings;
+import org.pinion.spi.denylist.Denylist;
 
 /** The node's network with real hosts and a delegated router on the loopback device. */
 class NetworkTest {
@@ -110,7 +111,8 @@ class NetworkTest {
                 EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section))
                         .network(List.of()),
                 folder.resolve("key"),
-                new IpfsNetwork.Parts(hosts, load(BlockExchanges.class), load(Routings.class), executors),
+                new IpfsNetwork.Parts(
+                        hosts, load(BlockExchanges.class), load(Routings.class), executors, () -> Denylist.NONE),
                 () -> null);
         opened.push(network);
         return network;

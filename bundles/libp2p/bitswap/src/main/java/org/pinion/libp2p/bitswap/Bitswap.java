@@ -26,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -41,6 +42,7 @@ import org.pinion.libp2p.api.NetworkException.Reason;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.api.Registration;
+import org.pinion.libp2p.api.RestrictedExchange;
 import org.pinion.libp2p.bitswap.BitswapMessage.Block;
 import org.pinion.libp2p.bitswap.BitswapMessage.Presence;
 import org.pinion.spi.exec.Cancellable;
@@ -54,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * Bitswap on a host. Wants belong to the lane; messages are checked where they come in, large ones by workers,
  * which make the answers too.
  */
-final class Bitswap implements BlockExchange {
+final class Bitswap implements BlockExchange, RestrictedExchange {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.bitswap");
     private static final Duration TICK = Duration.ofSeconds(1);
     /** A peer that does not say by then what it speaks is asked for blocks all the same. */
@@ -157,15 +159,20 @@ final class Bitswap implements BlockExchange {
 
     @Override
     public CompletableFuture<byte[]> get(Cid cid, Duration timeout) {
-        return fetch(cid, timeout, null);
+        return fetch(cid, timeout, () -> table.add(cid, now()));
     }
 
     @Override
     public CompletableFuture<byte[]> get(Cid cid, Duration timeout, PeerId likely) {
-        return fetch(cid, timeout, likely);
+        return fetch(cid, timeout, () -> table.add(cid, likely, now()));
     }
 
-    private CompletableFuture<byte[]> fetch(Cid cid, Duration timeout, @Nullable PeerId likely) {
+    @Override
+    public CompletableFuture<byte[]> getFrom(Cid cid, Duration timeout, Predicate<PeerId> sources) {
+        return fetch(cid, timeout, () -> table.add(cid, null, sources, now()));
+    }
+
+    private CompletableFuture<byte[]> fetch(Cid cid, Duration timeout, Runnable addToTable) {
         Multihash hash = cid.multihash();
         if (hash.code() == Multihash.IDENTITY) {
             return CompletableFuture.completedFuture(hash.digest());
@@ -183,7 +190,7 @@ final class Bitswap implements BlockExchange {
             }
         });
         wanted.add(hash);
-        if (!lane.executeAlways(() -> want(cid, timeout, likely, result))) {
+        if (!lane.executeAlways(() -> want(cid, timeout, addToTable, result))) {
             result.completeExceptionally(NetworkErrors.closed(cid.toString()));
         }
         return result;
@@ -236,7 +243,7 @@ final class Bitswap implements BlockExchange {
 
     // ---- wants, inside the lane ----
 
-    private void want(Cid cid, Duration timeout, @Nullable PeerId likely, CompletableFuture<byte[]> result) {
+    private void want(Cid cid, Duration timeout, Runnable addToTable, CompletableFuture<byte[]> result) {
         Multihash hash = cid.multihash();
         if (closed.get()) {
             result.completeExceptionally(NetworkErrors.closed(cid.toString()));
@@ -254,7 +261,7 @@ final class Bitswap implements BlockExchange {
                                 + " connected peers")));
         waiters.add(hash, new Waiters.Waiter(result, timer));
         wanted.add(hash);
-        table.add(cid, likely, now());
+        addToTable.run();
         partners.flushSoon();
     }
 

@@ -90,7 +90,7 @@ final class WantBroadcast {
 
     /** Asks a peer whether it has a block; false if it was asked before or has no room. */
     static boolean ask(Wanted want, WantPeer peer) {
-        if (!peer.hasRoomForHave() || !want.asked.add(peer)) {
+        if (!peer.hasRoomForHave() || !want.mayAsk(peer) || !want.asked.add(peer)) {
             return false;
         }
         peer.ask(want, false);

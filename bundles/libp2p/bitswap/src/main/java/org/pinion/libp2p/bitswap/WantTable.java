@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -65,11 +66,22 @@ final class WantTable {
 
     /** Wants a block that a peer likely has: that one is asked first. */
     void add(Cid cid, @Nullable PeerId likely, long now) {
+        add(cid, likely, null, now);
+    }
+
+    /** Wants a block from the given sources only, unless they are null or another caller wants it from anybody. */
+    void add(Cid cid, @Nullable PeerId likely, @Nullable Predicate<PeerId> sources, long now) {
         Multihash hash = cid.multihash();
-        if (wants.containsKey(hash)) {
+        Wanted known = wants.get(hash);
+        if (known != null) {
+            if (known.sources != null) {
+                known.sources = sources == null || sources.equals(known.sources) ? sources : known.sources.or(sources);
+                known.lastSerial = 0;
+            }
             return;
         }
         Wanted want = new Wanted(cid, nextPriority, likely, now);
+        want.sources = sources;
         nextPriority = nextPriority == 1 ? Integer.MAX_VALUE : nextPriority - 1;
         wants.put(hash, want);
         place(want, now);
@@ -124,7 +136,9 @@ final class WantTable {
         }
         peer.heard(now);
         // the answer of a peer whose turn is over counts too
-        if (want == null || !(want.asked.contains(peer) || (peer.hasRoom() && peer.answersWithdrawn(hash)))) {
+        if (want == null
+                || !want.mayAsk(peer)
+                || !(want.asked.contains(peer) || (peer.hasRoom() && peer.answersWithdrawn(hash)))) {
             return;
         }
         want.missing.remove(peer);
@@ -241,7 +255,10 @@ final class WantTable {
         boolean goodButFull = false;
         WantPeer best = null;
         for (WantPeer peer : peers.values()) {
-            if ((peer.good() || peers.size() == 1) && !want.missing.contains(peer) && !want.asked.contains(peer)) {
+            if ((peer.good() || peers.size() == 1)
+                    && !want.missing.contains(peer)
+                    && !want.asked.contains(peer)
+                    && want.mayAsk(peer)) {
                 goodButFull |= !peer.hasRoom();
                 if (peer.hasRoom() && (best == null || peer.blocks() < best.blocks())) {
                     best = peer;
@@ -264,7 +281,7 @@ final class WantTable {
         }
         untilExplore = EXPLORE;
         for (WantPeer peer : peers.values()) {
-            if (!peer.good() && peer.presences && peer.hasRoomForHave() && want.asked.add(peer)) {
+            if (!peer.good() && peer.presences && peer.hasRoomForHave() && want.mayAsk(peer) && want.asked.add(peer)) {
                 peer.ask(want, false);
                 return;
             }

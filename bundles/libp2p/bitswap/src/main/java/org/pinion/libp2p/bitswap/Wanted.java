@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -52,6 +53,10 @@ final class Wanted {
     /** Who is asked first, when it is there; null = nobody more than others. */
     @Nullable
     PeerId likely;
+    /** The only peers that may be asked; null = all. */
+    @Nullable
+    Predicate<PeerId> sources;
+
     /** When something was last asked. */
     long askedAt;
     /** Whether it waits for a peer with room. */
@@ -63,6 +68,10 @@ final class Wanted {
         this.priority = priority;
         this.likely = likely;
         this.askedAt = now;
+    }
+
+    boolean mayAsk(WantPeer peer) {
+        return sources == null || sources.test(peer.id);
     }
 
     /** Removes and returns a holder that has room for a request, if there is one. */

@@ -21,18 +21,20 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.libp2p.api.ExchangeBlockstore;
+import org.pinion.spi.denylist.Denylist;
 
-/** Gives bitswap read access to all local blocks. */
-record BitswapBlockstore(Supplier<@Nullable Blockstore> blocks) implements ExchangeBlockstore {
+/** Gives bitswap read access to the local blocks that no denylist blocks. */
+record BitswapBlockstore(Supplier<@Nullable Blockstore> blocks, Supplier<Denylist> denylist)
+        implements ExchangeBlockstore {
     @Override
     public Optional<byte[]> get(Cid cid) {
-        Blockstore store = blocks.get();
+        Blockstore store = denylist.get().blocks(cid) ? null : blocks.get();
         return store == null ? Optional.empty() : Optional.ofNullable(store.get(cid));
     }
 
     @Override
     public OptionalLong size(Cid cid) {
-        Blockstore store = blocks.get();
+        Blockstore store = denylist.get().blocks(cid) ? null : blocks.get();
         Entry entry = store == null ? null : store.entry(cid.multihash());
         return entry == null ? OptionalLong.empty() : OptionalLong.of(entry.bytes());
     }

@@ -58,6 +58,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Reach;
@@ -94,6 +95,7 @@ public final class IpfsNetwork implements AutoCloseable {
     private final PeerLocator locator;
     private final PreferredPeers preferred;
     private final ProviderFinder finder;
+    private final Supplier<Denylist> denylist;
     private final @Nullable GatewayFetcher gateways;
 
     private IpfsNetwork(
@@ -105,6 +107,7 @@ public final class IpfsNetwork implements AutoCloseable {
             Supplier<@Nullable Blockstore> blocks) {
         this.host = host;
         this.exchange = exchange;
+        denylist = parts.denylist();
         dialGate = new PrivateAddressGate(() -> PrivateAddressGate.isPublic(host));
         lane = parts.executors().lane("ipfsconnector.embedded.finder", 4096);
         if (choice.type() != RoutingChoice.Type.NONE) {
@@ -126,8 +129,14 @@ public final class IpfsNetwork implements AutoCloseable {
      * @param exchanges opens bitswap
      * @param routings opens the DHT
      * @param executors provides threads and time
+     * @param denylist the blocks that are neither requested nor served
      */
-    public record Parts(HostFactory hosts, BlockExchanges exchanges, Routings routings, Executors executors) {}
+    public record Parts(
+            HostFactory hosts,
+            BlockExchanges exchanges,
+            Routings routings,
+            Executors executors,
+            Supplier<Denylist> denylist) {}
 
     /**
      * The settings of the network.
@@ -206,8 +215,8 @@ public final class IpfsNetwork implements AutoCloseable {
             throw cannotListen(settings.listen(), e);
         }
         try {
-            BlockExchange exchange =
-                    parts.exchanges().open(host, new BitswapBlockstore(blocks), ExchangeSettings.DEFAULT);
+            BlockExchange exchange = parts.exchanges()
+                    .open(host, new BitswapBlockstore(blocks, parts.denylist()), ExchangeSettings.DEFAULT);
             LOG.info("IPFS node {} listens on {}", host.id(), host.listenAddresses());
             host.mapPorts(settings.portMapping() && settings.routing().type() != RoutingChoice.Type.NONE);
             return new IpfsNetwork(host, exchange, keyFile.resolveSibling("peers"), settings.routing(), parts, blocks);
@@ -219,6 +228,14 @@ public final class IpfsNetwork implements AutoCloseable {
 
     public BlockExchange exchange() {
         return exchange;
+    }
+
+    public Denylist denylist() {
+        return denylist.get();
+    }
+
+    PreferredPeers preferred() {
+        return preferred;
     }
 
     public ContentRouting routing() {
@@ -234,6 +251,7 @@ public final class IpfsNetwork implements AutoCloseable {
 
     /** Requests a block from connected nodes, and searches for providers while none sends it. */
     public CompletableFuture<byte[]> want(Cid cid, Duration timeout) {
+        denylist().check(cid);
         CompletableFuture<byte[]> want = exchange.get(cid, timeout);
         wanted(cid, want);
         finder.searchWhile(cid, want);

@@ -105,7 +105,7 @@ public final class NetworkReader implements BlockSource {
         }
     }
 
-    private static ClusterException notFetched(Cid cid, Throwable failure) {
+    static ClusterException notFetched(Cid cid, Throwable failure) {
         return new ClusterException(
                 ErrorCode.TIMEOUT,
                 "block " + cid + " is not here and could not be fetched: "
@@ -114,7 +114,7 @@ public final class NetworkReader implements BlockSource {
     }
 
     /** Stores a fetched block if there is space for it. */
-    private void keep(Block block) {
+    public void keep(Block block) {
         try {
             store.cache(block);
         } catch (ClusterException full) {

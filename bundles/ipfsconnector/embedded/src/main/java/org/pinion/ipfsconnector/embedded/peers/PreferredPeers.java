@@ -82,6 +82,11 @@ public final class PreferredPeers {
         return dialAll(named);
     }
 
+    /** Whether a node was named to {@link #addMembers}. */
+    public synchronized boolean isMember(PeerId node) {
+        return members.containsKey(node);
+    }
+
     /** The departure of a member is not reported, so disconnected members are evicted first. */
     private void evict() {
         if (members.size() <= MAX_MEMBERS) {

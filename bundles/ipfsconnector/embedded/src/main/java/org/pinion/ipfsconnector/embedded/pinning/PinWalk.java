@@ -274,6 +274,7 @@ public final class PinWalk {
         if (wanted.containsKey(step)) {
             return;
         }
+        watch.search().denylist().check(step.cid());
         CompletableFuture<byte[]> want = exchange.get(step.cid(), WANT_TIMEOUT);
         wanted.put(step, want);
         // the block may have been stored between the check and the want, in which case the exchange is not notified
@@ -315,6 +316,7 @@ public final class PinWalk {
                             + wanted.size() + " are wanted, one is " + one + "; no connected node has it"
                             + (outcome.isEmpty() ? "" : "; " + outcome));
         } else {
+            wanted.keySet().forEach(step -> watch.search().denylist().check(step.cid()));
             searchAfterNanos = Math.min(2 * searchAfterNanos, LAST_SEARCH_NANOS);
             watch.search().findProviders(oneWanted(), root);
         }
@@ -340,6 +342,8 @@ public final class PinWalk {
                         "block " + step.cid() + " could not be fetched: "
                                 + (failure == null ? "no data" : text(failure)));
             }
+            // a rule may have been added since the block was requested
+            watch.search().denylist().check(step.cid());
             progress();
             WalkMeter counter = meter;
             if (counter != null) {

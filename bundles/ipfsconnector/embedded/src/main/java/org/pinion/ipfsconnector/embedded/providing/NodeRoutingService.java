@@ -14,19 +14,23 @@
 package org.pinion.ipfsconnector.embedded.providing;
 
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.providing.ProvideRows.Strategy;
 import org.pinion.ipfsconnector.embedded.routing.ContentRouting;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
@@ -40,18 +44,42 @@ public final class NodeRoutingService implements NodeRouting, AutoCloseable {
     private final ContentRouting routing;
     private final LastingProblem notProviding;
     private final ProvideScheduler provider;
+    private final Supplier<Denylist> denylist;
 
     /** Starts providing according to the plan, if the routing includes the DHT. */
     public NodeRoutingService(
             ContentRouting routing,
             ProvideScheduler.Plan wanted,
             Supplier<@Nullable ProvideSource> repo,
+            Supplier<Denylist> denylist,
             Executors executors) {
+        this.denylist = denylist;
         this.routing = routing;
         notProviding = new LastingProblem("ipfs-not-providing", FAILURE_GRACE, executors);
         ProvideScheduler.Plan plan =
                 routing.canProvide() ? wanted : new ProvideScheduler.Plan(Strategy.NONE, wanted.interval());
-        provider = new ProvideScheduler(plan, routing::provide, repo, executors);
+        provider = new ProvideScheduler(plan, this::provideUnblocked, repo, executors);
+    }
+
+    /** A blocked key counts as accepted, so that it leaves the queue. The next reprovide looks at it again. */
+    private CompletableFuture<List<Integer>> provideUnblocked(List<byte[]> keys) {
+        Denylist rules = denylist.get();
+        if (rules.isEmpty()) {
+            return routing.provide(keys);
+        }
+        List<Boolean> blocked = keys.stream()
+                .map(key -> rules.blocks(Cid.v1(Cid.RAW, Multihash.ofBytes(key))))
+                .toList();
+        List<byte[]> allowed = IntStream.range(0, keys.size())
+                .filter(i -> !blocked.get(i))
+                .mapToObj(keys::get)
+                .toList();
+        CompletableFuture<List<Integer>> sent =
+                allowed.isEmpty() ? CompletableFuture.completedFuture(List.of()) : routing.provide(allowed);
+        return sent.thenApply(accepted -> {
+            Iterator<Integer> counts = accepted.iterator();
+            return blocked.stream().map(skipped -> skipped ? 1 : counts.next()).toList();
+        });
     }
 
     public ProvideScheduler provider() {
@@ -85,6 +113,7 @@ public final class NodeRoutingService implements NodeRouting, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> provide(List<Cid> cids) {
+        cids.forEach(denylist.get()::check);
         return routing.provide(cids.stream().map(cid -> cid.multihash().bytes()).toList())
                 .thenAccept(taken -> {
                     if (taken.contains(0)) {

@@ -30,6 +30,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
@@ -62,6 +63,7 @@ public final class RepairParts {
     private final Part<PinSizes> sizes;
     private final Part<PeerSpaces> spaces;
     private final Part<EventLog> events;
+    private final Part<Denylist> denylist;
 
     public RepairParts(PeerId self, Executors executors, Parts parts) {
         this.self = self;
@@ -80,6 +82,7 @@ public final class RepairParts {
         sizes = parts.of(PinSizes.class);
         spaces = parts.of(PeerSpaces.class);
         events = parts.of(EventLog.class);
+        denylist = parts.of(Denylist.class);
     }
 
     /** The stored version of a pin, unless it has expired. */
@@ -87,6 +90,12 @@ public final class RepairParts {
         return state.get()
                 .get(cid)
                 .filter(pin -> !pin.isExpired(executors.clock().instant()));
+    }
+
+    /** Whether a denylist blocks a pin, so that no peer could fetch a new copy. */
+    public boolean isBlocked(Cid cid) {
+        Denylist rules = denylist.now();
+        return rules != null && rules.blocks(cid);
     }
 
     /** The bytes of one copy; 0 if they are unknown. */

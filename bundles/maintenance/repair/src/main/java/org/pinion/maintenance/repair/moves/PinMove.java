@@ -156,7 +156,7 @@ final class PinMove {
                         abandoned,
                         (holders, count) -> choose(pin, holders, count))
                 : proposed(pin, survey, proposal.move);
-        if (plan == null || (!plan.added().isEmpty() && !cluster.suspension().isEmpty())) {
+        if (plan == null || (!plan.added().isEmpty() && (!cluster.suspension().isEmpty() || parts.isBlocked(cid)))) {
             end(false);
         } else if (plan.added().isEmpty()) {
             write(new Step(pin, survey, plan));

@@ -1,0 +1,155 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.ContentResponse;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.api.gateway.GatewaySettings.Scope;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.ipns.IpnsNames;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.Pin;
+import org.pinion.spi.denylist.Denylist;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.http.Exchange;
+
+/** Takes a request from its host to its content: redirects, names, the denylist and the scope. Thread-safe; blocks. */
+final class GatewayHandler {
+    private static final String RECORD_ROUTE = "/routing/v1/ipns/";
+    private static final Pattern BARE_ROOT = Pattern.compile("/ip[fn]s/[^/]+");
+
+    /** The empty block, for which clients ask to see whether a server is a trustless gateway. */
+    private static final Multihash PROBE = Multihash.identity(new byte[0]);
+
+    private final GatewayServices services;
+    private final HostRouter hosts;
+    private final PinnedContent pinned;
+    private final BlockCache fetched;
+    private final LookupCache lookups = new LookupCache(LookupCache.ENTRIES);
+
+    GatewayHandler(GatewayServices services, BlockCache fetched, Executors executors) {
+        this.services = services;
+        this.fetched = fetched;
+        hosts = new HostRouter(services.resolver(), executors);
+        pinned = new PinnedContent(services);
+    }
+
+    static boolean isOnlyIfCached(Exchange.Request request) {
+        return request.header("cache-control").orElse("").contains("only-if-cached");
+    }
+
+    void answer(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
+            throws IOException {
+        Exchange.Request request = exchange.request();
+        Mount mount = hosts.mount(host, request.path(), settings, deadline);
+        if (request.method().equals("PUT") && (mount.isIsolated() || settings.scope() != Scope.ALL)) {
+            throw new HttpStatusException(403, "this gateway does not accept IPNS records");
+        }
+        if (GatewayRedirects.toCanonicalUrl(exchange, mount)) {
+            return;
+        }
+        GatewayNames names =
+                new GatewayNames(services, settings, services.node().denylist(), deadline);
+        if (!mount.isIsolated() && DelegatedRoutingRequest.matches(exchange)) {
+            checkRouting(request, settings, names);
+            DelegatedRoutingRequest.answer(exchange, services.node(), deadline);
+            return;
+        }
+        GatewayPath path = GatewayPath.of(mount, request.path());
+        ResponseFormat format = ResponseFormat.of(request);
+        if (!mount.isIsolated()
+                && !format.kind().isVerifiable()
+                && settings.subdomainHosts().contains(host.name())) {
+            GatewayRedirects.toSubdomain(exchange, host, path.parsed());
+            return;
+        }
+        if (GatewayRedirects.toCanonicalRoot(exchange, host, mount, path.parsed())) {
+            return;
+        }
+        if (format.kind() == ResponseFormat.Kind.IPNS_RECORD) {
+            GatewayRequest.contentLocation(exchange, format);
+            sendRecord(exchange, names.record(path.parsed()), deadline.epochSeconds());
+            return;
+        }
+        if (!mount.isIsolated()
+                && request.header("service-worker").orElse("").equals("script")
+                && BARE_ROOT.matcher(GatewayRedirects.rawPath(request)).matches()) {
+            // The service worker of one root would intercept the requests for all other roots under /ipfs/.
+            throw new HttpStatusException(400, "navigator.serviceWorker: registration is not allowed for this scope");
+        }
+        SiteRoot root = names.resolve(path.parsed());
+        sendContent(
+                exchange,
+                new GatewayRequest.Target(mount, path, root, format, deadline.epochSeconds()),
+                settings,
+                deadline);
+    }
+
+    private void checkRouting(Exchange.Request request, GatewaySettings settings, GatewayNames names) {
+        if (request.path().startsWith(RECORD_ROUTE)) {
+            String name = request.path().substring(RECORD_ROUTE.length());
+            IpnsNames.parse(name).ifPresent(key -> services.node().denylist().check(IpnsNames.path(key)));
+            names.requireInScope(name);
+        } else if (settings.scope() == Scope.CLUSTER) {
+            throw new HttpStatusException(
+                    403, "this gateway serves only what the cluster pins, and looks up nothing else");
+        }
+    }
+
+    private static void sendRecord(Exchange exchange, IpnsRecord record, long nowSeconds) throws IOException {
+        byte[] bytes = record.bytes();
+        long seconds = Math.max(
+                0, Math.min(record.ttl().toSeconds(), record.validUntil().getEpochSecond() - nowSeconds));
+        ContentResponse response = new ContentResponse(
+                exchange, "\"" + Multihash.sha256(bytes).base58() + "\"", "public, max-age=" + seconds, null);
+        if (!response.sendIfNotModified()) {
+            response.header("Content-Type", IpnsRecord.MEDIA_TYPE)
+                    .header("X-Content-Type-Options", "nosniff")
+                    .disposition(true, IpnsNames.text(record.name()) + ".ipns-record")
+                    .send(bytes);
+        }
+    }
+
+    private void sendContent(
+            Exchange exchange, GatewayRequest.Target target, GatewaySettings settings, RequestDeadline deadline)
+            throws IOException {
+        Denylist denylist = services.node().denylist();
+        target.root().check(denylist, target.path().names());
+        Cid root = target.root().path().root();
+        Pin pin = settings.scope() == Scope.CLUSTER && !root.multihash().equals(PROBE)
+                ? pinned.require(root, deadline)
+                : null;
+        boolean cachedOnly = isOnlyIfCached(exchange.request());
+        // A response without a body reads no content, so only its lookups show that the blocks are available.
+        boolean rereads = cachedOnly
+                || exchange.request().method().equals("HEAD")
+                || (pin != null && !PinnedContent.isRecursive(pin));
+        try (GatewayBlocks origin = new GatewayBlocks(services, settings, fetched, root);
+                BlockFetcher fetcher =
+                        new BlockFetcher(origin, deadline, cachedOnly || settings.scope() == Scope.LOCAL);
+                BlockFetcher local = new BlockFetcher(origin, deadline, true)) {
+            BlockSource blocks = pin == null ? fetcher : PinnedContent.within(pin, fetcher);
+            BlockSource linked = pin == null ? blocks : pinned.remembering(pin, blocks);
+            ContentReads reads =
+                    new ContentReads(blocks, linked, local, rereads ? LookupCache.NONE : lookups, denylist);
+            new GatewayRequest(exchange, target, reads).answer();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsnode.NodeBlocks;
+import org.pinion.spi.ipfsnode.NodeRetrieval;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.QueryHandler;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Tells the gateways of the cluster which pin contains a block that this peer's embedded node has stored. It runs on peers
+ * without a gateway too. One search runs at a time, because anybody can cause one.
+ */
+@Component(
+        name = "org.pinion.api.gateway.pins",
+        service = QueryHandler.class,
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class PinSearchQuery implements QueryHandler, AutoCloseable {
+    static final String NAME = "gateway.pin-search";
+
+    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(3);
+    private static final int MAX_WAITING = 8;
+    private static final int MAX_MISSES = 1024;
+
+    /** A search that found nothing is not repeated for so many times as long as it took. */
+    private static final int MISS_FACTOR = 20;
+
+    private final Parts parts;
+    private final Executors executors;
+    private final Semaphore admitted = new Semaphore(1 + MAX_WAITING);
+    private final ReentrantLock searching = new ReentrantLock(true);
+
+    /** Until when each block counts as not pinned. */
+    private final BoundedCache<Cid, Long> misses = new BoundedCache<>(MAX_MISSES);
+
+    /** The services are looked up by the first query. */
+    @Activate
+    public PinSearchQuery(BundleContext context, @Reference Executors executors) {
+        this.parts = new Parts(context);
+        this.executors = executors;
+    }
+
+    @Deactivate
+    @Override
+    public void close() {
+        parts.close();
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    /** The response has {@code pin} with the root of a pin, or {@code busy}, or is empty. */
+    @Override
+    public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
+        Cid block = Cid.parse(String.valueOf(request.get("cid")));
+        NodeBlocks stored = parts.of(NodeBlocks.class).now();
+        Long missUntil = misses.get(block);
+        // A CID that contains its block counts as stored, and anybody can make up any number of them.
+        if (stored == null
+                || block.multihash().code() == Multihash.IDENTITY
+                || !stored.contains(block)
+                || (missUntil != null && executors.nanoTime() - missUntil < 0)) {
+            return Cursor.empty();
+        }
+        if (!admitted.tryAcquire()) {
+            return Cursor.of(List.of(Map.of("busy", true)));
+        }
+        try {
+            if (!searching.tryLock(SEARCH_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
+                return Cursor.of(List.of(Map.of("busy", true)));
+            }
+            try {
+                return Cursor.of(search(block).map(root -> Map.<String, Object>of("pin", root.toString())).stream()
+                        .toList());
+            } finally {
+                searching.unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the peer is stopping", e);
+        } finally {
+            admitted.release();
+        }
+    }
+
+    private Optional<Cid> search(Cid block) {
+        PinState pins = parts.of(PinState.class).get();
+        long began = executors.nanoTime();
+        // The node also has pins that are in the trash, or that were made through its own API.
+        Optional<Cid> root = parts.of(NodeRetrieval.class)
+                .get()
+                .findPin(
+                        block,
+                        candidate -> pins.get(candidate)
+                                .filter(PinnedContent::isRecursive)
+                                .isPresent(),
+                        SEARCH_LIMIT);
+        if (root.isEmpty()) {
+            long now = executors.nanoTime();
+            misses.put(block, now + (now - began) * MISS_FACTOR);
+        }
+        return root;
+    }
+}

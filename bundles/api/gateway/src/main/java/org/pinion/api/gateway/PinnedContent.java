@@ -1,0 +1,161 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.gateway;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.state.PinState;
+
+/**
+ * Decides whether the cluster pins a CID, as a root or as a block below one. There is no index from blocks to pins. Instead the
+ * links of the blocks that were served are remembered, which is how a client that verifies blocks learns of them, and the peers
+ * search their pins for any other. Thread-safe.
+ */
+final class PinnedContent {
+    private static final int MAX_LINKS = 32_768;
+    private static final int MAX_DIGEST_BYTES = 64;
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(8);
+
+    private final GatewayServices services;
+    private final BoundedCache<Multihash, Link> links = new BoundedCache<>(MAX_LINKS);
+
+    /** A block below a pin. The same bytes can have other links under another codec. */
+    private record Link(long codec, Cid pin) {}
+
+    PinnedContent(GatewayServices services) {
+        this.services = services;
+    }
+
+    /** Whether a pin includes the blocks below its root. The parts of sharded content are parts of one DAG. */
+    static boolean isRecursive(Pin pin) {
+        return pin.type() == PinType.META || pin.maxDepth() != 0;
+    }
+
+    /** The pin of a CID in either version, preferably a recursive one; null if there is none. */
+    static @Nullable Pin rootPin(PinState pins, Cid cid) {
+        Pin pin = pins.get(cid).orElse(null);
+        Multihash hash = cid.multihash();
+        boolean hasTwoVersions =
+                cid.codec() == Cid.DAG_PB && hash.code() == Multihash.SHA2_256 && hash.digestSize() == 32;
+        if ((pin == null || !isRecursive(pin)) && hasTwoVersions) {
+            return pins.get(cid.version() == 0 ? cid.toV1() : Cid.v0(hash)).orElse(pin);
+        }
+        return pin;
+    }
+
+    /**
+     * Returns a pin that contains a block.
+     *
+     * @throws HttpStatusException 404 if there is none, 429 if the peers are busy with other searches
+     */
+    Pin require(Cid cid, RequestDeadline deadline) {
+        PinState pins = services.pins().get();
+        Pin pin = rootPin(pins, cid);
+        Link link = pin == null ? links.get(cid.multihash()) : null;
+        if (link != null && (link.codec() == cid.codec() || cid.codec() == Cid.RAW)) {
+            pin = pins.get(link.pin()).filter(PinnedContent::isRecursive).orElse(null);
+        }
+        if (pin == null) {
+            pin = search(cid, pins, deadline);
+        }
+        if (pin == null) {
+            throw new HttpStatusException(
+                    404, cid + " is not pinned by this cluster, and this gateway serves only what the cluster pins");
+        }
+        return pin;
+    }
+
+    private @Nullable Pin search(Cid cid, PinState pins, RequestDeadline deadline) {
+        PeerQueries queries = services.queries().now();
+        PeerNames peers = services.peers().now();
+        if (queries == null || peers == null) {
+            return null;
+        }
+        AtomicBoolean busy = new AtomicBoolean();
+        CompletableFuture<Optional<Cid>> root = new CompletableFuture<>();
+        CompletableFuture<?>[] answers = peers.members().stream()
+                .filter(peers::isAlive)
+                .map(peer -> queries.call(peer, PinSearchQuery.NAME, Map.of("cid", cid), QUERY_TIMEOUT)
+                        .thenAccept(answer -> {
+                            if (answer.get("pin") instanceof String text) {
+                                root.complete(Optional.of(Cid.parse(text)));
+                            } else if (answer.containsKey("busy")) {
+                                busy.set(true);
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        // A peer that fails or does not know the query has found nothing.
+        var unused = CompletableFuture.allOf(answers).whenComplete((none, failure) -> root.complete(Optional.empty()));
+        Pin pin = EmbeddedNode.await(root, deadline).flatMap(pins::get).orElse(null);
+        if (pin != null) {
+            remember(cid, pin);
+        } else if (busy.get()) {
+            throw new HttpStatusException(429, "too many blocks are being searched for; try again later");
+        }
+        return pin;
+    }
+
+    private void remember(Cid block, Pin pin) {
+        if (block.multihash().digestSize() <= MAX_DIGEST_BYTES) {
+            links.put(block.multihash(), new Link(block.codec(), pin.cid()));
+        }
+    }
+
+    /** Limits a source to the blocks of a pin, given that its reader follows links from a block of that pin. */
+    static BlockSource within(Pin pin, BlockSource source) {
+        if (isRecursive(pin)) {
+            return source;
+        }
+        return cid -> {
+            if (!cid.multihash().equals(pin.cid().multihash())) {
+                throw new HttpStatusException(
+                        404, "the cluster pins only the root block of " + pin.cid() + ", and not " + cid + " below it");
+            }
+            return source.get(cid);
+        };
+    }
+
+    /** Remembers the links of the blocks of a pin that are read, because the client may ask for them next. */
+    BlockSource remembering(Pin pin, BlockSource source) {
+        if (!isRecursive(pin)) {
+            return source;
+        }
+        return cid -> {
+            byte[] data = source.get(cid);
+            try {
+                if (cid.codec() != Cid.RAW) {
+                    DagLinks.of(cid, data).forEach(child -> remember(child, pin));
+                }
+            } catch (IllegalArgumentException undecodable) {
+                return data; // a block whose links cannot be read can still be served
+            }
+            return data;
+        };
+    }
+}

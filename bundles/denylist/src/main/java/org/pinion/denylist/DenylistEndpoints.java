@@ -1,0 +1,222 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.denylist;
+
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.pinion.denylist.ClusterRules.Entry;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+
+/** The endpoints under {@code /denylist}, which are the commands {@code block ...}. All are for administrators. */
+final class DenylistEndpoints {
+    private static final int MAX_RULE_CHARS = 2048;
+    private static final int MAX_REASON_CHARS = 256;
+
+    private final LiveRules rules;
+    private final ClusterRules cluster;
+    private final InstantSource clock;
+
+    DenylistEndpoints(LiveRules rules, ClusterRules cluster, InstantSource clock) {
+        this.rules = rules;
+        this.cluster = cluster;
+        this.clock = clock;
+    }
+
+    List<Endpoint> all() {
+        Parameter given = Parameter.query(
+                        "rule",
+                        ApiSchema.arrayOf(ApiSchema.STRING),
+                        "A CID, or a rule such as /ipfs/CID/path, /ipfs/CID/path*, /ipns/NAME or //HASH")
+                .asRequired();
+        Payload message = Payload.json(ApiSchema.OBJECT.field("message", ApiSchema.STRING));
+        return List.of(
+                Endpoint.post("BlockAdd", "/denylist", "Blocks content on all peers, without unpinning or deleting it")
+                        .tag("denylist")
+                        .parameters(
+                                given, Parameter.query("reason", ApiSchema.STRING, "A note that is kept with the rule"))
+                        .response(message)
+                        .command(EndpointCommand.of("block add", "rule").shownAs("{message}"))
+                        .json(this::add),
+                Endpoint.delete("BlockRemove", "/denylist", "Removes rules of the cluster")
+                        .tag("denylist")
+                        .parameters(given)
+                        .response(message)
+                        .command(EndpointCommand.of("block rm", "rule").shownAs("{message}"))
+                        .json(this::remove),
+                Endpoint.get("BlockList", "/denylist", "Lists the rules of the cluster")
+                        .tag("denylist")
+                        .response(Payload.lines(ApiSchema.OBJECT
+                                .field("rule", ApiSchema.STRING)
+                                .field("added", ApiSchema.TIME)
+                                .field("reason", ApiSchema.STRING)))
+                        .command(EndpointCommand.of("block ls")
+                                .column("RULE", "rule")
+                                .column("ADDED", "added")
+                                .column("REASON", "reason"))
+                        .json(call -> cluster.list()),
+                Endpoint.get(
+                                "BlockCheck",
+                                "/denylist/check",
+                                "Shows which rule applies to a CID or a path on this peer")
+                        .tag("denylist")
+                        .parameters(Parameter.query("path", ApiSchema.STRING, "A CID, or an /ipfs/ or /ipns/ path")
+                                .asRequired())
+                        .response(Payload.json(ApiSchema.OBJECT
+                                .field("blocked", ApiSchema.BOOLEAN)
+                                .field("message", ApiSchema.STRING)))
+                        .command(EndpointCommand.of("block check", "path").shownAs("{message}"))
+                        .json(this::check),
+                Endpoint.get("BlockStatus", "/denylist/status", "Lists this peer's denylists with their mistakes")
+                        .tag("denylist")
+                        .response(Payload.lines(ApiSchema.OBJECT
+                                .field("source", ApiSchema.STRING)
+                                .field("rules", ApiSchema.INTEGER)
+                                .field("mistakes", ApiSchema.INTEGER)
+                                .field("message", ApiSchema.STRING)))
+                        .command(EndpointCommand.of("block status").shownAs("{message}"))
+                        .json(call -> rules.reload().thenApply(none -> status())));
+    }
+
+    private CompletionStage<Map<String, String>> add(EndpointCall call) {
+        String reason = call.text("reason");
+        if (reason.length() > MAX_REASON_CHARS) {
+            throw bad("the reason has " + reason.length() + " characters, and the limit is " + MAX_REASON_CHARS);
+        }
+        Map<String, DenyRule> given = parse(call);
+        int present = rules.get().lists().stream()
+                .filter(list -> list.source().equals(ClusterRules.SOURCE))
+                .mapToInt(list -> list.rules().size())
+                .sum();
+        if (present + given.size() > ClusterRules.MAX_RULES) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    "the cluster can have " + ClusterRules.MAX_RULES
+                            + " rules; put long lists into a file on each peer");
+        }
+        String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+        return write(given, "blocked ", (text, rule) -> cluster.add(rule, new Entry(text, now, reason)));
+    }
+
+    private CompletionStage<Map<String, String>> remove(EndpointCall call) {
+        Map<String, DenyRule> given = parse(call);
+        given.forEach((text, rule) -> {
+            if (!cluster.contains(rule)) {
+                throw new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        "the cluster has no rule " + text
+                                + "; \"block ls\" lists its rules, and \"block check\" finds those in files");
+            }
+        });
+        return write(given, "removed the rule ", (text, rule) -> cluster.remove(rule));
+    }
+
+    /** Completes when the change is durable and applies on this peer. */
+    private CompletionStage<Map<String, String>> write(
+            Map<String, DenyRule> given, String done, BiFunction<String, DenyRule, CompletionStage<Void>> change) {
+        CompletableFuture<?>[] writes = given.entrySet().stream()
+                .map(one -> change.apply(one.getKey(), one.getValue()).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(writes)
+                .thenCompose(none -> rules.recordsChanged())
+                .thenApply(none -> Map.of("message", done + String.join("\n" + done, given.keySet())));
+    }
+
+    /** Checks all rules before any is written. */
+    private static Map<String, DenyRule> parse(EndpointCall call) {
+        Map<String, DenyRule> parsed = new LinkedHashMap<>();
+        for (String given : call.texts("rule")) {
+            if (given.length() > MAX_RULE_CHARS) {
+                throw bad("a rule has " + given.length() + " characters, and the limit is " + MAX_RULE_CHARS);
+            }
+            if (given.startsWith("!")) {
+                throw bad("the cluster's rules cannot have exceptions, such as " + given + "; block narrower paths");
+            }
+            String text = asPath(given).replace(" ", "%20");
+            try {
+                if (text.chars().anyMatch(Character::isISOControl)) {
+                    throw new IllegalArgumentException("it has a control character");
+                }
+                DenyRule rule = DenyRule.parse(text);
+                if (rule.hash() == null && rule.root().equals(RuleRoot.ANY)) {
+                    throw new IllegalArgumentException("a rule must begin with /ipfs/, /ipns/ or //");
+                }
+                parsed.put(text, rule);
+            } catch (IllegalArgumentException e) {
+                throw bad("\"" + given + "\" is not a valid rule: " + e.getMessage());
+            }
+        }
+        call.exchange().auditTarget(String.join(" ", parsed.keySet()));
+        return parsed;
+    }
+
+    private static String asPath(String given) {
+        String text = given.strip().replaceFirst("^(ip[fn]s)://", "/$1/");
+        return text.startsWith("/") ? text : "/ipfs/" + text;
+    }
+
+    private CompletionStage<Map<String, Object>> check(EndpointCall call) {
+        IpfsPath path = IpfsPath.parse(asPath(call.text("path")));
+        return rules.reload().thenApply(none -> {
+            RuleSet.Match match = rules.peek().match(path);
+            if (match == null) {
+                return Map.of("blocked", false, "message", path + " matches no rule");
+            }
+            String by = match.source().equals(ClusterRules.SOURCE)
+                    ? "a rule of the cluster"
+                    : match.source() + ":" + match.line();
+            return Map.of(
+                    "blocked",
+                    match.blocks(),
+                    "message",
+                    path + (match.blocks() ? " is blocked by " : " is allowed by ") + by);
+        });
+    }
+
+    private record ListStatus(String source, int rules, int mistakes, String message) {}
+
+    private List<ListStatus> status() {
+        List<ListStatus> all = new ArrayList<>();
+        for (RuleList list : rules.peek().lists()) {
+            int size = list.rules().size();
+            StringBuilder text = new StringBuilder(list.source() + ": " + size + (size == 1 ? " rule" : " rules"));
+            list.faults().forEach(fault -> text.append("\n  ").append(fault));
+            if (list.faultCount() > list.faults().size()) {
+                text.append("\n  and ")
+                        .append(list.faultCount() - list.faults().size())
+                        .append(" more");
+            }
+            all.add(new ListStatus(list.source(), size, list.faultCount(), text.toString()));
+        }
+        return all;
+    }
+
+    private static ClusterException bad(String message) {
+        return new ClusterException(ErrorCode.BAD_REQUEST, message);
+    }
+}
