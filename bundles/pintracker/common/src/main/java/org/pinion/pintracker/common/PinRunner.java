@@ -87,13 +87,16 @@ final class PinRunner {
         } else if (outcome == OperationTable.Outcome.QUEUED) {
             results.report(pin.cid(), TrackerStatus.PIN_QUEUED, attempts);
         } else if (outcome == OperationTable.Outcome.DEFERRED) {
-            defer(pin.cid(), row);
+            defer(pin, row);
         }
         return outcome;
     }
 
     /** Queues a pin that was deferred, has failed or is lost; returns whether it is queued now. */
     boolean queueAgain(Pin pin, @Nullable TrackRow row, boolean requested) {
+        if (row == null && operations.defersUser(pin)) {
+            return true; // it stays deferred, and has been reported as queued before
+        }
         boolean first = row == null || row.phase() == TrackRow.Phase.LOST;
         OperationTable.Outcome outcome = queue(pin, row, requested || first);
         if (outcome == OperationTable.Outcome.QUEUED && row == null) {
@@ -103,19 +106,24 @@ final class PinRunner {
     }
 
     /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
-    private void defer(Cid cid, @Nullable TrackRow row) {
+    private void defer(Pin pin, @Nullable TrackRow row) {
+        Cid cid = pin.cid();
         if (row == null) {
             results.report(cid, TrackerStatus.PIN_QUEUED, 0);
         } else {
             results.forget(cid, TrackerStatus.PIN_QUEUED);
         }
         deferred.incrementAndGet();
-        dependencies.workLeft.run();
+        if (!operations.defersUser(pin)) {
+            dependencies.workLeft.run();
+        }
     }
 
     /** Resets the count of deferred pins, because the catch-up has ended or everything is queued again. */
     void resetDeferred() {
-        deferred.set(0);
+        if (!operations.hasDeferredUsers()) {
+            deferred.set(0);
+        }
     }
 
     void begun() {

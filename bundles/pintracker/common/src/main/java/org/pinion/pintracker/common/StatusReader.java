@@ -92,7 +92,8 @@ final class StatusReader {
                         TrackerStatus.UNEXPECTEDLY_UNPINNED,
                         TrackerStatus.SHARDED,
                         TrackerStatus.REMOTE)
-                && !(catchUp.isPending() && filter.matches(TrackerStatus.PIN_QUEUED));
+                && !((catchUp.isPending() || engine.operations().hasDeferredUsers())
+                        && filter.matches(TrackerStatus.PIN_QUEUED));
         Cursor<Tracked> all = operationsOnly
                 ? new OperationsCursor(rows.failed(), engine.operations().cids()).map(cid -> tracked(cid, set))
                 : new TrackedCursor(set.list(null), rows.list(null)).filter(tracked -> tracked.pin() != null);

@@ -25,6 +25,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.intake.PinThrottle;
 import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.pintracker.common.queue.OperationTable;
+import org.pinion.pintracker.common.queue.QueueRefill;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.pintracker.common.reporting.FailureLog;
 import org.pinion.pintracker.common.reporting.OperationObserver;
@@ -79,6 +80,7 @@ final class TrackerEngine {
     private final Retention retention;
     private final UnpinGate gate;
     private final CopyReleases releases;
+    private final QueueRefill refill;
     private volatile TrackerSettings settings;
     private volatile boolean closing;
     private final OperationObserver observer;
@@ -139,6 +141,7 @@ final class TrackerEngine {
         results = new ResultRecorder(log, rows, dependencies.listener, intake::missed);
         this.settings = settings;
         operations = new OperationTable(() -> this.settings.queueLimits());
+        refill = new QueueRefill(lane, operations, workLeft);
         FailureLog failures = new FailureLog(log, lane);
         retries = new RetryScheduler(lane, executors::nanoTime, this::tryAgain);
         retention = new Retention(new Retention.Dependencies(
@@ -429,10 +432,11 @@ final class TrackerEngine {
         if (node != null && pins != null && rows.isThere()) {
             pinning.dispatch(node, pins);
             unpinning.dispatch(node);
+            refill.check(pins);
         }
         releases.check();
         Runnable waiting = waitsForRoom;
-        if (waiting != null && operations.size() < CATCH_UP_LIMIT) {
+        if (waiting != null && operations.sizeWithoutUsers() < CATCH_UP_LIMIT) {
             waitsForRoom = null;
             waiting.run();
         }

@@ -15,6 +15,7 @@ package org.pinion.pintracker.common.queue;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A FIFO queue of operations from which any element can be removed efficiently. Owned by the tracker's lane. */
@@ -22,16 +23,24 @@ final class OperationQueue {
     private final TreeMap<Long, TrackerOperation> waiting = new TreeMap<>();
     private long newest;
     private long seen;
+    private final IntConsumer resized;
+
+    /** {@code resized} is told 1 after an operation was added, and -1 after one was removed. */
+    OperationQueue(IntConsumer resized) {
+        this.resized = resized;
+    }
 
     /** Appends an operation, which must not be in any queue. */
     void add(TrackerOperation operation) {
         operation.enqueuedIn(this, ++newest);
         waiting.put(newest, operation);
+        resized.accept(1);
     }
 
     /** Removes the operation with the given sequence number. */
     void remove(long number) {
         waiting.remove(number);
+        resized.accept(-1);
     }
 
     /** The oldest operation, or null if the queue is empty. */

@@ -18,14 +18,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /**
- * The queued and running operations, at most one for each CID. Pins wait in five queues, in this order: content that
- * the IPFS node already has; then priority pins, new before retried; then the other pins, new before retried.
+ * The queued and running operations, at most one for each CID. Users take turns; see {@link FairPinQueue}.
  *
  * <p>Only the tracker's lane modifies the table. {@link #get}, {@link #cids}, {@link #size}, {@link #queuedPins} and
  * {@link #longestWait} are thread-safe.
@@ -38,13 +39,8 @@ public final class OperationTable {
     public static final int MAX_IN_MEMORY = 25_000;
 
     private final Map<Cid, TrackerOperation> byCid = new ConcurrentHashMap<>();
-    private final OperationQueue local = new OperationQueue();
-    private final OperationQueue priorityNew = new OperationQueue();
-    private final OperationQueue priorityRetried = new OperationQueue();
-    private final OperationQueue normalNew = new OperationQueue();
-    private final OperationQueue normalRetried = new OperationQueue();
-    private final List<OperationQueue> pins = List.of(local, priorityNew, priorityRetried, normalNew, normalRetried);
-    private final OperationQueue unpins = new OperationQueue();
+    private final FairPinQueue pins = new FairPinQueue();
+    private final OperationQueue unpins = new OperationQueue(change -> {});
     private final Supplier<QueueLimits> settings;
     private volatile int queuedPins;
     /**
@@ -77,26 +73,55 @@ public final class OperationTable {
      */
     public Outcome pin(Pin pin, int attempts, boolean requested, Instant now) {
         boolean priority = isPriority(pin, attempts, settings.get(), now);
-        OperationQueue queue =
-                requested ? priority ? priorityNew : normalNew : priority ? priorityRetried : normalRetried;
         TrackerOperation operation =
                 new TrackerOperation(pin.cid(), TrackerOperation.Kind.PIN, priority, attempts, now.toEpochMilli());
-        Outcome outcome = add(operation, queue);
-        TrackerOperation known = byCid.get(pin.cid());
-        if (outcome == Outcome.DUPLICATE
-                && requested
-                && known != null
-                && (known.isIn(priorityRetried) || known.isIn(normalRetried))) {
-            known.dequeue();
-            queue.add(known);
+        String owner = OwnerQueues.ownerOf(pin);
+        operation.owner(owner);
+        OwnerQueues queues = pins.of(owner);
+        OperationQueue queue = queues.queue(priority, requested);
+        Outcome outcome =
+                add(operation, queue, () -> owner.isEmpty() ? queue.size() < MAX_IN_MEMORY : pins.admits(queues));
+        TrackerOperation known = outcome == Outcome.DUPLICATE && requested ? byCid.get(pin.cid()) : null;
+        if (known != null && !known.isRunning()) {
+            OwnerQueues current = pins.of(known.owner());
+            // A pin that several users want waits in the shortest of their queues.
+            if (owner.equals(known.owner()) ? current.isRetried(known) : queues.size() < current.size()) {
+                known.dequeue();
+                known.owner(owner);
+                pins.of(owner).queue(priority, true).add(known);
+            }
         }
         count();
         return outcome;
     }
 
+    /** Whether a pin belongs to a user whose queue is full. It is then offered again after {@link #needsRefill}. */
+    public boolean defersUser(Pin pin) {
+        String owner = OwnerQueues.ownerOf(pin);
+        return !owner.isEmpty() && !pins.admits(pins.of(owner));
+    }
+
+    /** Whether some user's pins did not fit into memory. Thread-safe. */
+    public boolean hasDeferredUsers() {
+        return pins.hasDeferred();
+    }
+
+    /** Whether a user whose pins did not fit into memory has room for them now. */
+    public boolean needsRefill() {
+        return pins.needsRefill();
+    }
+
+    /** Notes that all deferred pins are about to be offered again. */
+    public void refilling() {
+        pins.refilling();
+    }
+
     /** Queues an unpin. */
     public Outcome unpin(Cid cid, TrackerOperation.Kind kind, int attempts, Instant now) {
-        Outcome outcome = add(new TrackerOperation(cid, kind, false, attempts, now.toEpochMilli()), unpins);
+        Outcome outcome = add(
+                new TrackerOperation(cid, kind, false, attempts, now.toEpochMilli()),
+                unpins,
+                () -> unpins.size() < MAX_IN_MEMORY);
         count();
         return outcome;
     }
@@ -109,7 +134,7 @@ public final class OperationTable {
                 && attempts <= settings.priorityPinMaxRetries();
     }
 
-    private Outcome add(TrackerOperation operation, OperationQueue queue) {
+    private Outcome add(TrackerOperation operation, OperationQueue queue, BooleanSupplier fits) {
         TrackerOperation before = byCid.get(operation.cid());
         if (before != null && before.kind() == operation.kind()) {
             return Outcome.DUPLICATE;
@@ -123,7 +148,7 @@ public final class OperationTable {
         if (queue.size() >= settings.get().maxPinQueueSize()) {
             return Outcome.FULL;
         }
-        if (queue.size() >= MAX_IN_MEMORY && !mustWait) {
+        if (!mustWait && !fits.getAsBoolean()) {
             return Outcome.DEFERRED;
         }
         queue.add(operation);
@@ -133,36 +158,34 @@ public final class OperationTable {
 
     /** Whether a pin is queued whose content the IPFS node already has. */
     public boolean hasLocal() {
-        return local.size() > 0;
+        return pins.hasLocal();
     }
 
     /** Moves a queued pin to the front because the IPFS node already has its content. */
     public void promoteLocal(TrackerOperation pin) {
         if (pin.equals(byCid.get(pin.cid())) && !pin.isRunning()) {
             pin.dequeue();
-            local.add(pin);
+            pins.of(pin.owner()).local.add(pin);
         }
     }
 
     /** Returns the next new pin that this method has not returned yet, or null. */
     public @Nullable TrackerOperation unseenPin() {
-        TrackerOperation first = priorityNew.unseen();
-        return first == null ? normalNew.unseen() : first;
+        return pins.unseen();
     }
 
     public boolean hasUnseenPin() {
-        return priorityNew.hasUnseen() || normalNew.hasUnseen();
+        return pins.hasUnseen();
     }
 
     /** Returns the next pin among the heads of the queues that was started fewer times than {@code turns}, or null. */
     public @Nullable TrackerOperation firstPin(int turns) {
-        for (OperationQueue queue : pins) {
-            TrackerOperation first = queue.first();
-            if (first != null && first.turns() < turns) {
-                return first;
-            }
-        }
-        return null;
+        return firstPin(turns, owner -> 0);
+    }
+
+    /** The same for the owner that has the fewest {@code running} pins. */
+    public @Nullable TrackerOperation firstPin(int turns, ToIntFunction<String> running) {
+        return pins.first(turns, running);
     }
 
     /** Starts and returns the next unpin, or returns null if none is queued. */
@@ -177,6 +200,9 @@ public final class OperationTable {
     /** Marks a queued operation as running. */
     public void start(TrackerOperation operation, Instant now) {
         operation.dequeue();
+        if (operation.kind() == TrackerOperation.Kind.PIN) {
+            pins.tookTurn(operation.owner());
+        }
         operation.start(now.toEpochMilli());
         count();
     }
@@ -185,7 +211,7 @@ public final class OperationTable {
     public void preempt(TrackerOperation pin, Instant now) {
         TrackerOperation next = pin.preempted(now.toEpochMilli());
         byCid.put(pin.cid(), next);
-        (pin.priority() ? priorityRetried : normalRetried).add(next);
+        pins.of(pin.owner()).queue(pin.priority(), false).add(next);
         count();
         pin.cancel();
     }
@@ -210,15 +236,8 @@ public final class OperationTable {
 
     /** Publishes the queue statistics for other threads. */
     private void count() {
-        int count = 0;
-        long since = Long.MAX_VALUE;
-        for (OperationQueue queue : pins) {
-            count += queue.size();
-            TrackerOperation first = queue.first();
-            since = first == null ? since : Math.min(since, first.sinceMillis());
-        }
-        queuedPins = count;
-        waitingSinceMillis = since;
+        queuedPins = pins.size();
+        waitingSinceMillis = pins.waitingSinceMillis();
     }
 
     /** The queued or running operation of a CID, or null. */
@@ -244,6 +263,11 @@ public final class OperationTable {
     /** The number of queued and running operations of all kinds. */
     public int size() {
         return byCid.size();
+    }
+
+    /** The number of operations without the queued pins of users, whose queues have their own limits. */
+    public int sizeWithoutUsers() {
+        return byCid.size() - pins.sizeOfUsers();
     }
 
     /** Cancels all operations. */

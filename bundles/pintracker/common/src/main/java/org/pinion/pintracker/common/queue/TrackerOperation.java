@@ -22,6 +22,7 @@ public final class TrackerOperation {
     private final Cid cid;
     private final Kind kind;
     private final boolean priority;
+    private String owner = OwnerQueues.OPERATOR;
     private volatile boolean running;
     private volatile int attempts;
     private volatile long sinceMillis;
@@ -60,6 +61,15 @@ public final class TrackerOperation {
         return priority;
     }
 
+    /** Identifies the user in whose turn a pin runs; all pins without requests share one owner. Only for the tracker's lane. */
+    public String owner() {
+        return owner;
+    }
+
+    void owner(String key) {
+        owner = key;
+    }
+
     public boolean isRunning() {
         return running;
     }
@@ -88,6 +98,7 @@ public final class TrackerOperation {
     TrackerOperation preempted(long nowMillis) {
         TrackerOperation next = new TrackerOperation(cid, kind, priority, attempts - 1, nowMillis);
         next.turns = turns;
+        next.owner = owner;
         return next;
     }
 

@@ -14,7 +14,9 @@
 package org.pinion.pintracker.common.scheduling;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ import org.pinion.pintracker.common.queue.TrackerOperation;
  * for blocks, occupy a few extra slots. When those are full, a stalled pin is preempted by one that has had fewer
  * turns, and each of its turns is twice as long as the last. Unavailable content therefore delays other pins only
  * briefly, and content that is slow to find is still found.
+ *
+ * <p>Users share the slots: a free one goes to the user with the fewest running pins, and a user who has at least two more than
+ * a waiting one gives one up at once. The blocks that a preempted pin has fetched stay.
  *
  * <p>Uses no clock, I/O or threads. Owned by the tracker's lane.
  */
@@ -43,6 +48,7 @@ public final class PinSlots {
 
     private final Set<TrackerOperation> running = new LinkedHashSet<>();
     private final Set<TrackerOperation> stalled = new LinkedHashSet<>();
+    private final Map<String, Integer> slotsByOwner = new HashMap<>();
 
     /**
      * A scheduling decision.
@@ -53,12 +59,16 @@ public final class PinSlots {
     record Turn(TrackerOperation begins, @Nullable TrackerOperation preempted) {}
 
     void begin(TrackerOperation pin) {
-        running.add(pin);
+        if (running.add(pin)) {
+            slotsByOwner.merge(pin.owner(), 1, Integer::sum);
+        }
     }
 
     /** Frees the slot of a pin that ended or was preempted. Idempotent. */
     void end(TrackerOperation pin) {
-        running.remove(pin);
+        if (running.remove(pin)) {
+            slotsByOwner.computeIfPresent(pin.owner(), (owner, slots) -> slots == 1 ? null : slots - 1);
+        }
         stalled.remove(pin);
     }
 
@@ -91,27 +101,64 @@ public final class PinSlots {
     @Nullable
     Turn next(OperationTable operations, int concurrentPins, long nowMillis) {
         if (running.size() - stalled.size() >= concurrentPins) {
-            return null;
+            return shareSlots(operations, false);
         }
         if (running.size() < concurrentPins + STALLED_SLOTS) {
-            TrackerOperation first = operations.firstPin(Integer.MAX_VALUE);
+            TrackerOperation first = operations.firstPin(Integer.MAX_VALUE, this::slots);
             return first == null ? null : new Turn(first, null);
         }
+        Turn shared = shareSlots(operations, true);
+        if (shared != null) {
+            return shared;
+        }
         TrackerOperation last = lastTurn(operations.hasLocal(), nowMillis);
-        TrackerOperation first = last == null ? null : operations.firstPin(last.turns());
-        return first == null ? null : new Turn(first, last);
+        TrackerOperation first = last == null ? null : operations.firstPin(last.turns(), this::slots);
+        if (last == null || first == null) {
+            return null;
+        }
+        boolean isFair = first.owner().equals(last.owner()) || slots(first.owner()) < slots(last.owner());
+        return isFair ? new Turn(first, last) : null;
     }
 
-    /** The stalled pin with the most turns, among all or only among those whose turn is over. */
+    private int slots(String owner) {
+        return slotsByOwner.getOrDefault(owner, 0);
+    }
+
+    /** Takes one of the stalled or of the other slots from the owner who has the most of them, for a waiting owner who has few. */
+    private @Nullable Turn shareSlots(OperationTable operations, boolean ofStalled) {
+        TrackerOperation first = operations.firstPin(Integer.MAX_VALUE, this::slots);
+        if (first == null || slots(first.owner()) == running.size()) {
+            return null;
+        }
+        Map<String, Integer> counts = new HashMap<>();
+        TrackerOperation newestOfMost = null;
+        int most = 0;
+        for (TrackerOperation pin : running) {
+            int count = stalled.contains(pin) == ofStalled ? counts.merge(pin.owner(), 1, Integer::sum) : 0;
+            if (count > 0 && count >= most) {
+                most = count;
+                newestOfMost = pin;
+            }
+        }
+        int own = ofStalled ? slots(first.owner()) : counts.getOrDefault(first.owner(), 0);
+        return most - own >= 2 ? new Turn(first, newestOfMost) : null;
+    }
+
+    /** The stalled pin with the most turns of the owner with the most slots, among all or only among those whose turn is over. */
     private @Nullable TrackerOperation lastTurn(boolean ofAll, long nowMillis) {
         TrackerOperation last = null;
         for (TrackerOperation pin : stalled) {
             boolean over = ofAll || nowMillis - pin.sinceMillis() >= turnMillis(pin.turns());
-            if (over && (last == null || pin.turns() > last.turns())) {
+            if (over && (last == null || yieldsBefore(pin, last))) {
                 last = pin;
             }
         }
         return last;
+    }
+
+    private boolean yieldsBefore(TrackerOperation pin, TrackerOperation other) {
+        int moreSlots = slots(pin.owner()) - slots(other.owner());
+        return moreSlots == 0 ? pin.turns() > other.turns() : moreSlots > 0;
     }
 
     private static long turnMillis(int turns) {
