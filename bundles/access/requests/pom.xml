@@ -22,12 +22,22 @@
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.itests.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.state</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cluster</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -339,7 +339,7 @@
   </feature>
   <feature name="pinion-access-requests" description="The pin requests and quotas of users" version="${project.version}">
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-maintenance-common</feature>
     <feature>pinion-events</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.requests/${project.version}</bundle>
   </feature>

@@ -14,10 +14,13 @@
 package org.pinion.adder;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -35,8 +38,10 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
+import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.MergingAdder;
+import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.cluster.PinMerge;
@@ -56,8 +61,8 @@ import org.pinion.spi.part.Parts;
  * Adds files: the calling thread reads and hashes, destinations store meanwhile; then every root is pinned with the peers
  * that got the blocks.
  */
-@Component(service = {Adder.class, MergingAdder.class})
-public final class ClusterAdder implements Adder, MergingAdder {
+@Component(service = {Adder.class, MergingAdder.class, TargetedAdder.class})
+public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
     /** More copies than anybody has peers: the allocator then names all that could hold a pin, best first. */
     private static final int MAX_RANKED = 10_000;
 
@@ -116,16 +121,45 @@ public final class ClusterAdder implements Adder, MergingAdder {
         });
     }
 
+    @Override
+    public Adder addingTo(AddTarget target) {
+        // The target decides about CIDs that are pinned already, and the add reveals nothing about them.
+        return (source, params, output) -> add(source, params, output, target, cid -> PinType.BAD);
+    }
+
     private Cid add(AddSource source, AddParams params, AddOutput output, Ports.Pinner pinner) throws IOException {
+        AddTarget unmetered = new AddTarget() {
+            @Override
+            public void receive(int bytes) {}
+
+            @Override
+            public void pin(Pin pin, long bytes) {
+                pinner.pin(pin);
+            }
+        };
+        return add(
+                source,
+                params,
+                output,
+                unmetered,
+                cid -> pinset.get().get(cid).map(Pin::type).orElse(PinType.BAD));
+    }
+
+    private Cid add(
+            AddSource source, AddParams params, AddOutput output, AddTarget target, Function<Cid, PinType> known)
+            throws IOException {
         check(params);
+        Map<Cid, Long> rootSizes = new HashMap<>();
         PinOptions options =
                 params.pin().toBuilder().mode(PinMode.RECURSIVE).pinUpdate(null).build();
         Ports ports = new Ports(
                 self,
                 first -> route(Pin.of(first, options), params.local() && !params.shard()),
                 destinations,
-                pin -> pinner.pin(isEverywhere(pin.options()) ? pin.withAllocations(List.of()) : pin),
-                cid -> pinset.get().get(cid).map(Pin::type).orElse(PinType.BAD));
+                pin -> target.pin(
+                        isEverywhere(pin.options()) ? pin.withAllocations(List.of()) : pin,
+                        rootSizes.getOrDefault(pin.cid(), -1L)),
+                known);
         LastLine lines = new LastLine(output);
         SizeRecorder recorder = sizes.now();
         try (MeteredSession session = new MeteredSession(
@@ -133,19 +167,20 @@ public final class ClusterAdder implements Adder, MergingAdder {
                         ? new ShardedSession(ports, options, !params.noPin(), lines)
                         : new PlainSession(ports, options, !params.noPin()),
                 recorder == null ? SizeLimit.NONE : recorder.limit(),
-                params)) {
+                params,
+                target::receive)) {
             Session checked =
                     DenylistSession.of(session, parts.of(Denylist.class).now());
             Roots builder = params.format().equals("car")
                     ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
                     : new FileRoots(params, checked, lines);
             List<Cid> roots = builder.of(source);
+            rootSizes.putAll(session.sizes(roots));
             session.finish(roots);
             if (recorder != null && !params.noPin()) {
                 PinType type = params.shard() ? PinType.META : PinType.DATA;
-                session.sizes()
-                        .forEach((root, bytes) ->
-                                recorder.measured(new Pin(root, type, List.of(), -1, null, null, options), bytes));
+                rootSizes.forEach((root, bytes) ->
+                        recorder.measured(new Pin(root, type, List.of(), -1, null, null, options), bytes));
             }
             lines.finish(session.holders());
             return roots.get(roots.size() - 1);

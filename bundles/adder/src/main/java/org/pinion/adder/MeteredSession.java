@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -27,13 +28,15 @@ import org.pinion.spi.capacity.SizeLimit;
 final class MeteredSession implements Session {
     private final Session session;
     private final SizeLimit limit;
+    private final IntConsumer received;
     private final Map<Cid, Long> sizes = new HashMap<>();
     private CidSet seen = new CidSet();
     private long bytes;
     private int rootsMade;
     private boolean exact;
 
-    MeteredSession(Session session, SizeLimit limit, AddParams params) {
+    MeteredSession(Session session, SizeLimit limit, AddParams params, IntConsumer received) {
+        this.received = received;
         this.session = session;
         this.limit = limit;
         // An archive can have more or fewer blocks than its root reaches, and inlined blocks do not pass a session.
@@ -47,6 +50,7 @@ final class MeteredSession implements Session {
         if (full ? !seen.contains(block.cid()) : seen.add(block.cid())) {
             bytes += block.data().length;
             limit.check("the added content", bytes);
+            received.accept(block.data().length);
         }
         session.put(block, cumulativeBytes);
     }
@@ -62,14 +66,13 @@ final class MeteredSession implements Session {
 
     @Override
     public void finish(List<Cid> roots) throws IOException {
-        // A folder that got more entries after its root was made has its blocks in several counts.
-        exact &= rootsMade == roots.size();
         session.finish(roots);
     }
 
-    /** The size of each root after {@link #finish}; empty if the holders have to measure them. */
-    Map<Cid, Long> sizes() {
-        return exact ? sizes : Map.of();
+    /** The size of each root once all are made; empty if the holders have to measure them. */
+    Map<Cid, Long> sizes(List<Cid> roots) {
+        // A folder that got more entries after its root was made has its blocks in several counts.
+        return exact && rootsMade == roots.size() ? sizes : Map.of();
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.NonBlockingCalls;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.pinning.PinRules;
+import org.pinion.cluster.pinning.RequestMetadata;
 import org.pinion.cluster.placement.PinAllocator;
 import org.pinion.cluster.placement.PinMover;
 import org.pinion.cluster.placement.PlacementModule;
@@ -29,6 +30,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
@@ -42,6 +44,7 @@ final class PinRestorer {
     private final NonBlockingCalls calls;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
+    private final Part<RequestedPins> requests;
 
     PinRestorer(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
         this.writer = writer;
@@ -49,6 +52,7 @@ final class PinRestorer {
         mover = placement.mover();
         config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
+        requests = peer.part(RequestedPins.class);
         calls = new NonBlockingCalls(peer, config, consensus);
     }
 
@@ -66,6 +70,9 @@ final class PinRestorer {
         Pin pin = saved.type() == PinType.DATA ? saved.withOptions(settings().withDefaults(saved.options())) : saved;
         if (stored != null && PinRules.makesDirect(pin, stored)) {
             return stored; // a direct pin would let garbage collection remove the blocks below the root
+        }
+        if (RequestMetadata.isRequested(pin) || (stored != null && RequestMetadata.isRequested(stored))) {
+            pin = requests.get().restored(pin, stored);
         }
         boolean allocated = stored != null && !stored.isEverywhere() && !pin.isEverywhere();
         return stored != null && allocated && !(restoreAllocations && hasEnoughMembers(pin))
@@ -91,7 +98,9 @@ final class PinRestorer {
 
     /** Removes a single pin. The shards of a meta pin are pins of their own and are removed separately. */
     CompletionStage<Pin> remove(Pin pin) {
-        return calls.call(() -> writer.logUnpin(pin));
+        return RequestMetadata.isRequested(pin)
+                ? requests.call(all -> all.endAll(pin.cid())).thenCompose(ended -> writer.logUnpin(pin))
+                : calls.call(() -> writer.logUnpin(pin));
     }
 
     private ClusterSettings settings() {

@@ -169,7 +169,7 @@ final class PinMaintenance {
 
     private void unpin(Pin pin) {
         try {
-            BlockingWaits.awaitWrite(pinset.unpin(pin.cid()));
+            BlockingWaits.awaitWrite(pinset.remove(pin.cid()));
             LOG.info("unpinned {}: it expired at {}", pin.cid(), pin.options().expireAt());
         } catch (RuntimeException e) {
             LOG.warn(

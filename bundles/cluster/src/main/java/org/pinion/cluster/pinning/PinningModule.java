@@ -19,14 +19,17 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.RequestedPinStore;
 
 /** Assembles this package: the {@link Pinset} service and the periodic maintenance of the pin set. */
 public final class PinningModule {
     private final PinsetService pinset;
+    private final RequestedPinWriter requested;
     private final PinMaintenance maintenance;
 
     public PinningModule(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
         pinset = new PinsetService(peer, writer, placement);
+        requested = new RequestedPinWriter(peer, pinset);
         maintenance = new PinMaintenance(peer, pinset);
     }
 
@@ -37,6 +40,7 @@ public final class PinningModule {
     public void register(Registrations services) {
         services.add(Pinset.class, pinset);
         services.add(PinMerger.class, pinset);
+        services.add(RequestedPinStore.class, requested);
     }
 
     public void peerReady() {

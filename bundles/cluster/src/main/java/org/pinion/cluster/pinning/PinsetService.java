@@ -35,10 +35,12 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.RequestedPinStore;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
@@ -56,6 +58,7 @@ public final class PinsetService implements Pinset, PinMerger {
     private final Part<ClusterConfig> config;
     private final Part<PinState> state;
     private final Part<IpfsSwarm> swarm;
+    private final Part<RequestedPins> requests;
     private final NonBlockingCalls calls;
     private final ShardedPins shards;
     private final Part<Denylist> denylist;
@@ -68,6 +71,7 @@ public final class PinsetService implements Pinset, PinMerger {
         config = peer.part(ClusterConfig.class);
         state = peer.part(PinState.class);
         swarm = peer.part(IpfsSwarm.class);
+        requests = peer.part(RequestedPins.class);
         calls = new NonBlockingCalls(
                 peer, config, state, peer.part(Consensus.class), peer.part(Monitor.class), peer.part(Allocator.class));
         shards = new ShardedPins(peer);
@@ -89,13 +93,49 @@ public final class PinsetService implements Pinset, PinMerger {
             Pin updated = PinRules.update(stored(source), pin.cid(), pin.options(), now());
             PinRules.checkStaysRecursive(updated, existing);
             refuseIfBlocked(updated, existing);
-            return mover.write(updated, existing);
+            Pin own = RequestMetadata.strip(updated);
+            return existing != null && RequestMetadata.isRequested(existing)
+                    ? pin(own, existing)
+                    : mover.write(own, existing);
         });
     }
 
     private CompletionStage<Pin> pin(Pin pin, @Nullable Pin existing) {
         ClusterSettings settings = config.get().settings();
-        return place(PinRules.prepare(pin, existing, settings, now()), existing, settings);
+        return place(withRequests(PinRules.prepare(pin, existing, settings, now()), existing), existing, settings);
+    }
+
+    /** An operator's pin neither brings requests of its own nor weakens those of the stored pin. */
+    private Pin withRequests(Pin pin, @Nullable Pin existing) {
+        Pin own = RequestMetadata.strip(pin);
+        return existing != null && RequestMetadata.isRequested(existing)
+                ? requests.get().withRequests(own, existing)
+                : own;
+    }
+
+    /** Implements {@link RequestedPinStore#write}. */
+    CompletionStage<Pin> writeRequested(Pin pin) {
+        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
+            ClusterSettings settings = config.get().settings();
+            PinRules.checkWritable(settings);
+            Pin existing = state.get().get(pin.cid()).orElse(null);
+            Pin prepared = PinRules.prepare(pin, existing, settings, now());
+            if (existing == null) {
+                return place(prepared, null, settings);
+            }
+            Instant created = existing.timestamp();
+            Pin changed = created == null || pin.maxDepth() != existing.maxDepth()
+                    ? prepared
+                    : prepared.withTimestamp(created);
+            return change(pin, changed, existing, settings);
+        });
+    }
+
+    /** A change such as a new name needs no allocation, so it succeeds while holders are unreachable. */
+    private CompletionStage<Pin> change(Pin request, Pin changed, Pin existing, ClusterSettings settings) {
+        return MergeRules.keepsPlacement(request, changed, existing)
+                ? writer.logPin(allocator.validate(changed).withAllocations(existing.allocations()))
+                : place(changed, existing, settings);
     }
 
     private CompletionStage<Pin> place(Pin pin, @Nullable Pin existing, ClusterSettings settings) {
@@ -116,12 +156,10 @@ public final class PinsetService implements Pinset, PinMerger {
             if (existing == null || existing.isExpired(now())) {
                 return pin(pin).thenApply(written -> new Result(written, false));
             }
-            Pin merged = MergeRules.merge(pin, existing, merge, settings, now());
-            // A new name needs no allocation, so it succeeds while holders are unreachable.
-            CompletionStage<Pin> change = MergeRules.keepsPlacement(pin, merged, existing)
-                    ? writer.logPin(allocator.validate(merged).withAllocations(existing.allocations()))
-                    : place(merged, existing, settings);
-            return change.thenApply(written -> new Result(written, true));
+            Pin operators =
+                    RequestMetadata.isRequested(existing) ? requests.get().operatorsPin(existing) : existing;
+            Pin merged = withRequests(MergeRules.merge(pin, operators, merge, settings, now()), existing);
+            return change(pin, merged, existing, settings).thenApply(written -> new Result(written, true));
         });
     }
 
@@ -149,7 +187,7 @@ public final class PinsetService implements Pinset, PinMerger {
         });
     }
 
-    private CompletionStage<Cid> resolve(String path) {
+    CompletionStage<Cid> resolve(String path) {
         IpfsPath parsed = parse(path);
         Optional<Cid> bare = parsed.bareCid();
         return bare.isPresent()
@@ -165,7 +203,7 @@ public final class PinsetService implements Pinset, PinMerger {
         }
     }
 
-    private String unblocked(String path) {
+    String unblocked(String path) {
         Denylist rules = denylist.now();
         if (rules != null && parse(path).bareCid().isEmpty()) {
             rules.check(parse(path));
@@ -187,14 +225,28 @@ public final class PinsetService implements Pinset, PinMerger {
         return calls.call(() -> {
             PinRules.checkWritable(config.get().settings());
             Pin pin = stored(cid);
-            return switch (pin.type()) {
-                case DATA, BAD -> writer.logUnpin(pin);
-                case SHARD -> throw PinRules.refused("cannot unpin a shard directly. Unpin content root CID instead");
-                case CLUSTER_DAG ->
-                    throw PinRules.refused("cannot unpin a Cluster DAG directly. Unpin content root CID instead");
-                case META -> shards.unpin(pin);
-            };
+            return RequestMetadata.isRequested(pin)
+                    ? requests.call(all -> all.endAll(cid)).thenCompose(ended -> remove(pin))
+                    : remove(pin);
         });
+    }
+
+    /** Unpins without ending requests, so that a request that has just been made gets its pin again. */
+    CompletionStage<Pin> remove(Cid cid) {
+        return calls.call(() -> {
+            PinRules.checkWritable(config.get().settings());
+            return remove(stored(cid));
+        });
+    }
+
+    private CompletionStage<Pin> remove(Pin pin) {
+        return switch (pin.type()) {
+            case DATA, BAD -> writer.logUnpin(pin);
+            case SHARD -> throw PinRules.refused("cannot unpin a shard directly. Unpin content root CID instead");
+            case CLUSTER_DAG ->
+                throw PinRules.refused("cannot unpin a Cluster DAG directly. Unpin content root CID instead");
+            case META -> shards.unpin(pin);
+        };
     }
 
     /** The operations on sharded content. */

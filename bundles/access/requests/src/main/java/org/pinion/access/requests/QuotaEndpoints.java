@@ -1,0 +1,316 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.ReportTexts;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Users;
+import org.pinion.spi.config.ByteSize;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.part.Part;
+
+/** The routes and commands for quotas, and for the requests of one user. */
+final class QuotaEndpoints implements EndpointProvider {
+    private static final String TAG = "access";
+    private static final int PAGE = 1_000;
+    private static final ApiSchema LIMIT = ApiSchema.INTEGER.describedAs("-1 is unlimited");
+    private static final ApiSchema QUOTA = ApiSchema.OBJECT
+            .field("user", ApiSchema.STRING.describedAs("* stands for the default"))
+            .field("own_quota", ApiSchema.BOOLEAN)
+            .field("bytes", ApiSchema.INTEGER)
+            .field("max_bytes", LIMIT)
+            .field("pins", ApiSchema.INTEGER)
+            .field("max_pins", LIMIT)
+            .field("unfinished", ApiSchema.INTEGER)
+            .field("max_unfinished", LIMIT)
+            .field("message", ApiSchema.STRING)
+            .named("Quota");
+    private static final ApiSchema REQUEST = ApiSchema.OBJECT
+            .field("id", ApiSchema.STRING)
+            .field("user", ApiSchema.STRING)
+            .field("cid", ApiSchema.STRING)
+            .field("name", ApiSchema.STRING)
+            .field("created", ApiSchema.TIME)
+            .optionalField("expire_at", ApiSchema.TIME)
+            .field("size", ApiSchema.INTEGER.describedAs("-1 while no complete copy is known"))
+            .field("state", ApiSchema.choice("complete", "unfinished", "refused"))
+            .field("refusal", ApiSchema.STRING)
+            .named("UserRequest");
+    private static final ApiSchema ENDED = ApiSchema.OBJECT
+            .field("ended", ApiSchema.INTEGER)
+            .field("message", ApiSchema.STRING)
+            .named("EndedRequests");
+    private static final Parameter USER = Parameter.path("user", "A user's name, or * for the default quota");
+
+    private final RequestServices services;
+    private final RequestChanges changes;
+    private final Quotas quotas;
+    private final Part<Users> users;
+
+    QuotaEndpoints(RequestServices services, RequestChanges changes) {
+        this.services = services;
+        this.changes = changes;
+        quotas = services.quotas();
+        users = services.parts().of(Users.class);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("Quotas", "/quotas", "Lists the quotas and the usage of users; a user sees only their own")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .response(Payload.lines(QUOTA))
+                        .command(EndpointCommand.of("quota ls").shownAs("{message}"))
+                        .json(this::list),
+                Endpoint.get("Quota", "/quotas/{user}", "Shows the quota and the usage of a user")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .parameters(USER)
+                        .response(Payload.json(QUOTA))
+                        .command(EndpointCommand.of("quota show", "user").shownAs("{message}"))
+                        .json(call -> current(readable(call, call.text("user")))),
+                Endpoint.post("SetQuota", "/quotas/{user}", "Sets limits for a user, or the default limits")
+                        .tag(TAG)
+                        .parameters(
+                                USER,
+                                limit("bytes", "The total size of the user's pins, such as 10GB"),
+                                limit("pins", "The number of the user's pins"),
+                                limit("unfinished", "The number of the user's pins without a complete copy"))
+                        .response(Payload.json(QUOTA))
+                        .command(EndpointCommand.of("quota set", "user").shownAs("{message}"))
+                        .json(this::set),
+                Endpoint.delete(
+                                "RemoveQuota",
+                                "/quotas/{user}",
+                                "Returns a user to the default quota, or removes the default")
+                        .tag(TAG)
+                        .parameters(USER)
+                        .response(Payload.json(QUOTA))
+                        .command(EndpointCommand.of("quota rm", "user").shownAs("{message}"))
+                        .json(this::remove),
+                Endpoint.get(
+                                "Requests",
+                                "/requests",
+                                "Lists the pin requests of a user, newest first, or those for a CID")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .parameters(
+                                Parameter.query(
+                                        "user", ApiSchema.STRING, "Whose requests to list; by default your own"),
+                                Parameter.query("cid", ApiSchema.STRING, "List who has requested this CID"))
+                        .response(Payload.lines(REQUEST))
+                        .command(EndpointCommand.of("requests ls")
+                                .column("ID", "id")
+                                .column("USER", "user")
+                                .column("CID", "cid")
+                                .column("STATE", "state")
+                                .column("NAME", "name"))
+                        .json(this::requests),
+                Endpoint.delete(
+                                "EndRequests",
+                                "/requests/{user}",
+                                "Ends all pin requests of a user, which unpins what nobody else wants")
+                        .tag(TAG)
+                        .permission(Permission.WRITE)
+                        .parameters(Parameter.path("user", "A user's name"))
+                        .response(Payload.json(ENDED))
+                        .command(EndpointCommand.of("requests rm", "user").shownAs("{message}"))
+                        .json(this::end));
+    }
+
+    private static Parameter limit(String name, String description) {
+        return Parameter.query(name, ApiSchema.STRING, description + "; or unlimited, or default");
+    }
+
+    private static String readable(EndpointCall call, String user) {
+        Caller caller = call.exchange().caller();
+        if (!caller.seesAllPins() && !user.equals(caller.user())) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN, "you can read only your own quota and requests; ask for " + caller.user());
+        }
+        return user;
+    }
+
+    private Cursor<Map<String, Object>> list(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        if (!caller.seesAllPins()) {
+            return Cursor.of(List.of(current(caller.user())));
+        }
+        List<String> names = new ArrayList<>(List.of(Quotas.EVERYBODY));
+        names.addAll(quotas.users());
+        return Cursor.of(names).map(user -> line(user, quotas.usage(user)));
+    }
+
+    private Map<String, Object> current(String user) {
+        return line(user, quotas.currentUsage(user));
+    }
+
+    private Map<String, Object> set(EndpointCall call) {
+        String user = call.text("user");
+        if (Stream.of("bytes", "pins", "unfinished")
+                .allMatch(name -> call.text(name).isEmpty())) {
+            throw new IllegalArgumentException("name a limit to set: bytes, pins or unfinished");
+        }
+        Users known = users.now();
+        boolean isLocal = !user.equals(Quotas.EVERYBODY) && !user.contains(":");
+        if (isLocal && known != null && !known.exists(user)) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    "there is no user " + user + "; \"users ls\" lists them, and * names the default quota");
+        }
+        Quota old = quotas.own(user);
+        quotas.set(
+                user,
+                new Quota(
+                        parse(call, "bytes", old.bytes()),
+                        parse(call, "pins", old.pins()),
+                        parse(call, "unfinished", old.unfinished())));
+        call.exchange().auditTarget(user);
+        return line(user, quotas.usage(user));
+    }
+
+    private static long parse(EndpointCall call, String name, long old) {
+        String text = call.text(name);
+        boolean isSize = name.equals("bytes");
+        return switch (text) {
+            case "" -> old;
+            case "unlimited" -> Quota.UNLIMITED;
+            case "default" -> Quota.DEFAULT;
+            default -> {
+                if (isSize ? !ByteSize.isOne(text) : !text.matches("\\d{1,18}")) {
+                    throw new IllegalArgumentException("parameter " + name + " invalid: \"" + text + "\" is not "
+                            + (isSize ? "a size such as 10GB" : "a number from 0 up") + ", unlimited or default");
+                }
+                yield isSize ? ByteSize.parse(text) : Long.parseLong(text);
+            }
+        };
+    }
+
+    private Map<String, Object> remove(EndpointCall call) {
+        String user = call.text("user");
+        if (quotas.own(user).equals(Quota.INHERITED)) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND, "no quota is set for " + user + "; \"quota ls\" lists the quotas");
+        }
+        quotas.set(user, Quota.INHERITED);
+        return line(user, quotas.usage(user));
+    }
+
+    private Map<String, Object> line(String user, Usage usage) {
+        Quota quota = quotas.of(user);
+        boolean isDefault = user.equals(Quotas.EVERYBODY);
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("user", user);
+        line.put("own_quota", !quotas.own(user).equals(Quota.INHERITED));
+        line.put("bytes", usage.allBytes());
+        line.put("max_bytes", quota.bytes());
+        line.put("pins", usage.pins());
+        line.put("max_pins", quota.pins());
+        line.put("unfinished", usage.unfinished());
+        line.put("max_unfinished", quota.unfinished());
+        line.put(
+                "message",
+                (isDefault ? "* (default)" : user) + ": size "
+                        + share(isDefault, usage.allBytes(), quota.bytes(), ReportTexts::size)
+                        + ", pins " + share(isDefault, usage.pins(), quota.pins(), Long::toString)
+                        + ", unfinished " + share(isDefault, usage.unfinished(), quota.unfinished(), Long::toString));
+        return line;
+    }
+
+    private static String share(boolean onlyLimit, long used, long limit, LongFunction<String> format) {
+        return (onlyLimit ? "" : format.apply(used) + " of ")
+                + (limit == Quota.UNLIMITED ? "unlimited" : format.apply(limit));
+    }
+
+    private Cursor<Map<String, Object>> requests(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        boolean byCid = !call.text("cid").isEmpty();
+        boolean ownByDefault = caller.kind() == Caller.Kind.USER && !(byCid && caller.seesAllPins());
+        String user = readable(call, call.text("user").isEmpty() && ownByDefault ? caller.user() : call.text("user"));
+        if (byCid) {
+            Cid cid = PinParameters.cid(call.text("cid"), "parameter cid invalid: ");
+            return Cursor.of(services.records().of(cid))
+                    .filter(request -> request.isVisible()
+                            && (user.isEmpty() || request.user().equals(user)))
+                    .map(this::describe);
+        }
+        if (user.isEmpty()) {
+            throw new IllegalArgumentException("name a user or a CID; \"quota ls\" lists the users that have requests");
+        }
+        services.indexer().refresh();
+        return services.rows().newestFirst(user, Long.MAX_VALUE).map(this::describe);
+    }
+
+    private Map<String, Object> describe(Request request) {
+        long size = services.pins().size(request);
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("id", request.id());
+        line.put("user", request.user());
+        line.put("cid", request.cid().toString());
+        line.put("name", request.pin().options().name());
+        line.put("created", request.createdAt().toString());
+        Instant end = request.pin().options().expireAt();
+        if (end != null) {
+            line.put("expire_at", end.toString());
+        }
+        line.put("size", size);
+        line.put("state", !request.holdsPin() ? "refused" : size < 0 ? "unfinished" : "complete");
+        line.put("refusal", request.refusal());
+        return line;
+    }
+
+    private Map<String, Object> end(EndpointCall call) {
+        String user = call.text("user");
+        services.indexer().refreshExactly();
+        long ended = 0;
+        for (long before = Long.MAX_VALUE; ; ) {
+            List<Request> page = new ArrayList<>();
+            try (Cursor<Request> all = services.rows().newestFirst(user, before)) {
+                for (Request request = all.next(); request != null && page.size() < PAGE; request = all.next()) {
+                    page.add(request);
+                }
+            }
+            if (page.isEmpty()) {
+                return Map.of(
+                        "ended", ended, "message", "ended " + ReportTexts.count(ended, "request") + " of " + user);
+            }
+            changes.endAll(page);
+            ended += page.size();
+            before = page.get(page.size() - 1).created();
+        }
+    }
+}

@@ -1,0 +1,150 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.access.QuotaExceededException;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+
+/** The quotas in the cluster records, and the usage that counts against them on this peer. Blocks; any thread. */
+final class Quotas {
+    static final String TABLE = "quotas";
+
+    /** Stands for the user in the default quota. */
+    static final String EVERYBODY = "*";
+
+    /** How many unfinished requests of a user are checked for a size when the usage is asked for. */
+    private static final int REFRESHED = 1_000;
+
+    private final Part<ClusterRecords> records;
+    private final RequestRows rows;
+    private final RequestIndexer indexer;
+    private final SharedPins pins;
+
+    /** The bytes of the uploads that are in progress on this peer, by user. */
+    private final Map<String, Long> uploading = new ConcurrentHashMap<>();
+
+    Quotas(Parts parts, RequestRows rows, RequestIndexer indexer, SharedPins pins) {
+        records = parts.of(ClusterRecords.class);
+        this.rows = rows;
+        this.indexer = indexer;
+        this.pins = pins;
+    }
+
+    /** The limits that are set for a user, or for {@link #EVERYBODY}. */
+    Quota own(String user) {
+        return records.get().get(TABLE, user).map(Quota::decode).orElse(Quota.INHERITED);
+    }
+
+    /** The limits that apply to a user. */
+    Quota of(String user) {
+        return own(user).or(own(EVERYBODY)).or(Quota.NONE);
+    }
+
+    void set(String user, Quota quota) {
+        ClusterRecords target = records.get();
+        Waits.await(
+                quota.equals(Quota.INHERITED) ? target.delete(TABLE, user) : target.put(TABLE, user, quota.encode()),
+                RequestRecords.WRITE_TIMEOUT,
+                "writing the quota");
+    }
+
+    /** The users that have a quota of their own or a request. */
+    SortedSet<String> users() {
+        indexer.refresh();
+        SortedSet<String> users = new TreeSet<>();
+        for (Supplier<Cursor<String>> source : List.<Supplier<Cursor<String>>>of(
+                rows::users, () -> records.get().scan(TABLE, "").map(ClusterRecord::key))) {
+            try (Cursor<String> names = source.get()) {
+                for (String name = names.next(); name != null; name = names.next()) {
+                    users.add(name);
+                }
+            }
+        }
+        users.remove(EVERYBODY);
+        return users;
+    }
+
+    /** The usage with the uploads in progress, but without the sizes that have just become known. */
+    Usage usage(String user) {
+        return withUploads(user, rows.usage(user));
+    }
+
+    Usage withUploads(String user, Usage usage) {
+        return usage.plus(new Usage(uploading.getOrDefault(user, 0L), 0, 0, 0));
+    }
+
+    /** The usage as exactly as this peer can know it. */
+    Usage currentUsage(String user) {
+        indexer.refreshExactly();
+        rows.ofUser(RequestRows.UNFINISHED, user, REFRESHED).forEach(listed -> learnSize(listed.request()));
+        return usage(user);
+    }
+
+    /** Counts the size of an unfinished request if it is known by now. */
+    void learnSize(Request request) {
+        long size = pins.size(request.cid());
+        if (size >= 0) {
+            indexer.finish(request, size);
+        }
+    }
+
+    /** Checks a change before anything is written. */
+    void check(String user, Quota quota, Usage change) {
+        indexer.refreshExactly();
+        try {
+            quota.check(user, usage(user), change);
+        } catch (QuotaExceededException e) {
+            if (!e.resource().equals("unfinished")) {
+                throw e;
+            }
+            quota.check(user, currentUsage(user), change);
+        }
+    }
+
+    /** Whether a request that is indexed fits beside its user's other requests. */
+    boolean fits(Request request) {
+        try {
+            of(request.user())
+                    .check(request.user(), rows.usage(request.user()).minus(Usage.of(request)), Usage.of(request));
+            return true;
+        } catch (QuotaExceededException e) {
+            return false;
+        }
+    }
+
+    /** Counts bytes of an upload in progress, or with a negative number stops counting them; returns the sum for the user. */
+    long countUpload(String user, long bytes) {
+        Long sum = uploading.compute(user, (name, before) -> {
+            long after = (before == null ? 0 : before) + bytes;
+            return after == 0 ? null : after;
+        });
+        return sum == null ? 0 : sum;
+    }
+
+    /** The bytes of a user's requests, without uploads. */
+    long storedBytes(String user) {
+        return rows.usage(user).allBytes();
+    }
+}

@@ -1,0 +1,371 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.RequestedPins;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.exec.CallerWaits;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.PlacementRules;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes and ends requests. A request is written before its pin and ends before its pin is removed, so a crash in between leaves
+ * something that {@link RequestUpkeep} can complete. Blocks; any thread.
+ */
+final class RequestChanges {
+    static final String BUSY = "too many pin requests are waiting";
+
+    /** The metadata keys that only operators and this program set. */
+    static final String RESERVED = "pinion.";
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.requests");
+    private static final int MAX_PER_CID = 1_000;
+    private static final int ENDED_AT_ONCE = 32;
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long NANOS_PER_MICRO = 1_000;
+    private static final Duration KEEP_REPLACED = Duration.ofHours(1);
+
+    private final RequestRecords records;
+    private final RequestRows rows;
+    private final RequestIndexer indexer;
+    private final SharedPins pins;
+    private final Quotas quotas;
+    private final Workers workers;
+    private final InstantSource clock;
+    private final Part<ClusterConfig> config;
+    private final AtomicLong lastStamp = new AtomicLong();
+
+    /**
+     * What a user asks for.
+     *
+     * @param pin the pin, with the peers that an add has stored its blocks on
+     * @param merge how to merge it into the user's request for the CID; null to replace that
+     * @param bytes its size if an add has measured it, or else {@link Request#UNKNOWN}
+     * @param parts the shards and the cluster DAG of a sharded add
+     */
+    record Wish(Pin pin, @Nullable PinMerge merge, long bytes, List<Pin> parts) {
+        Wish(Pin pin, @Nullable PinMerge merge) {
+            this(pin, merge, Request.UNKNOWN, List.of());
+        }
+    }
+
+    RequestChanges(RequestServices services) {
+        records = services.records();
+        rows = services.rows();
+        indexer = services.indexer();
+        pins = services.pins();
+        quotas = services.quotas();
+        workers = services.workers();
+        clock = services.executors().clock();
+        config = services.parts().of(ClusterConfig.class);
+    }
+
+    /** Runs a change on a worker, or on this thread if its caller waits anyway. */
+    <T> CompletionStage<T> start(Supplier<T> change) {
+        return CallerWaits.call(workers, BUSY, change::get);
+    }
+
+    /** Makes or changes the one request that a user has for a CID outside the pinning service. */
+    PinMerger.Result pin(Caller caller, Wish wish) {
+        checkAllowed(caller, wish.pin().options());
+        Cid cid = wish.pin().cid();
+        return pins.locked(cid, () -> {
+            List<Request> own = records.of(cid, caller.user());
+            List<Request> old = own.stream()
+                    .filter(request -> request.kind() == Request.Kind.PIN)
+                    .toList();
+            Request last = old.isEmpty() ? null : old.get(old.size() - 1);
+            PinOptions options = options(caller, wish, last);
+            long version = stamp(NANOS_PER_MICRO);
+            Request request = new Request(
+                    caller.user(),
+                    version,
+                    last == null ? version : last.created(),
+                    Request.Kind.PIN,
+                    Pin.of(cid, options),
+                    wish.bytes(),
+                    "");
+            Request admitted = admit(request, old);
+            return new PinMerger.Result(admitted.ownForm(write(admitted, wish, old, old)), !own.isEmpty());
+        });
+    }
+
+    /** Makes a request of the pinning service, which may replace another. */
+    Request create(Caller caller, Pin pin, @Nullable Request replaced) {
+        checkAllowed(caller, pin.options());
+        Cid cid = pin.cid();
+        List<Request> old = replaced == null ? List.of() : List.of(replaced);
+        List<Request> sameCid =
+                old.stream().filter(request -> request.cid().equals(cid)).toList();
+        Request made = pins.locked(cid, () -> {
+            if (records.of(cid, caller.user()).size() - sameCid.size() >= MAX_PER_CID) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST,
+                        "you have " + MAX_PER_CID + " requests for " + cid + ", which is the limit; remove some first");
+            }
+            Wish wish = new Wish(pin, null);
+            long version = stamp(NANOS_PER_MILLI);
+            Request admitted = admit(
+                    new Request(
+                            caller.user(),
+                            version,
+                            version,
+                            Request.Kind.SERVICE,
+                            Pin.of(cid, options(caller, wish, null)),
+                            Request.UNKNOWN,
+                            ""),
+                    old);
+            write(admitted, wish, old, sameCid);
+            return admitted;
+        });
+        if (replaced != null && sameCid.isEmpty()) {
+            retire(replaced, cid);
+        }
+        return made;
+    }
+
+    /** Keeps the blocks of a replaced request until its successor, which may share them, is complete. */
+    private void retire(Request replaced, Cid successor) {
+        long size = pins.size(replaced.cid());
+        if (size < 0 || !replaced.holdsPin() || pins.size(successor) >= 0) {
+            end(replaced.cid(), () -> List.of(replaced));
+            return;
+        }
+        pins.locked(replaced.cid(), () -> {
+            records.put(replaced.withSize(size)
+                    .replacedBy(successor, clock.instant().plus(KEEP_REPLACED)));
+            return true;
+        });
+    }
+
+    /** Ends requests for a CID, which are looked up under its lock, and returns them. */
+    List<Request> end(Cid cid, Supplier<List<Request>> which) {
+        return pins.locked(cid, () -> {
+            List<Request> ending = which.get();
+            if (!ending.isEmpty()) {
+                records.end(ending);
+                reconcileOrLeave(cid);
+            }
+            return ending;
+        });
+    }
+
+    /** Ends requests for many CIDs, several at a time so that they share commits. Not for a worker. */
+    void endAll(List<Request> requests) {
+        for (int from = 0; from < requests.size(); from += ENDED_AT_ONCE) {
+            requests.subList(from, Math.min(from + ENDED_AT_ONCE, requests.size())).stream()
+                    .map(request -> workers.call(BUSY, () -> end(request.cid(), () -> List.of(request))))
+                    .toList()
+                    .forEach(ending -> Waits.await(ending, RequestRecords.WRITE_TIMEOUT, "ending a pin request"));
+        }
+    }
+
+    /** The requests have changed for good, and the upkeep retries the pin. */
+    private void reconcileOrLeave(Cid cid) {
+        try {
+            pins.reconcile(cid, false);
+        } catch (ClusterException e) {
+            LOG.debug("the pin of {} will be adjusted to its requests later", cid, e);
+        }
+    }
+
+    static void require(Caller caller, Role role, String action) {
+        if (caller.kind() != Caller.Kind.USER || !caller.role().includes(role)) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "the role " + caller.role().text() + " cannot " + action + "; use a token with the role "
+                            + role.text());
+        }
+    }
+
+    static void checkAllowed(Caller caller, PinOptions options) {
+        require(caller, Role.ADD, "pin");
+        for (String key : options.metadata().keySet()) {
+            if (key.startsWith(RESERVED)) {
+                throw new ClusterException(
+                        ErrorCode.FORBIDDEN,
+                        key.startsWith(PlacementRules.METADATA_PREFIX)
+                                ? "placement rules apply to everybody who has pinned a CID, so they need the role manage; pin without them"
+                                : "the metadata key " + key + " is reserved, like all that begin with " + RESERVED
+                                        + "; use another key");
+            }
+        }
+    }
+
+    private PinOptions options(Caller caller, Wish wish, @Nullable Request last) {
+        PinOptions given = wish.pin().options();
+        PinMerge merge = wish.merge();
+        PinOptions old = last == null || last.pin().isExpired(clock.instant())
+                ? null
+                : last.pin().options();
+        PinOptions options =
+                config.get().settings().withDefaults(old == null || merge == null ? given : merge.apply(given, old));
+        Terms terms = Terms.of(options);
+        Instant end = terms.end();
+        if (end != null && !end.isAfter(clock.instant())) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "pin.ExpireAt set before current time");
+        }
+        if (old != null && old.mode() == PinMode.RECURSIVE && options.mode() == PinMode.DIRECT) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "your pin of " + wish.pin().cid() + " is recursive and cannot become direct; unpin it first");
+        }
+        // A role that cannot unpin must not do so by way of an early expiry or fewer copies.
+        boolean onlyStrengthens = !caller.role().includes(Role.OWN);
+        return (old != null && onlyStrengthens ? terms.strongest(Terms.of(old)) : terms)
+                .applyTo(options)
+                .build();
+    }
+
+    /** Gives a request the size that it counts with, and checks it against the quota before anything is written. */
+    private Request admit(Request request, List<Request> old) {
+        Quota quota = quotas.of(request.user());
+        long size = request.size();
+        if (size < 0) {
+            // The size of another user's pin is not used here, because a refusal would then reveal that pin.
+            size = old.stream()
+                    .filter(one -> one.cid().equals(request.cid())
+                            && one.holdsPin()
+                            && one.pin().maxDepth() == request.pin().maxDepth())
+                    .map(one -> indexed(one).size())
+                    .findFirst()
+                    .orElse(quota.bytes() == Quota.UNLIMITED ? Request.UNKNOWN : Request.UNCHECKED);
+        }
+        Request sized = records.normalize(request.withSize(size));
+        if (!quota.equals(Quota.NONE)) {
+            quotas.check(request.user(), quota, change(sized, old));
+        }
+        return sized;
+    }
+
+    private Request indexed(Request request) {
+        return Objects.requireNonNullElse(rows.get(request.key()), request);
+    }
+
+    private Usage change(Request request, List<Request> old) {
+        return Usage.of(request).minus(Usage.of(old.stream().map(this::indexed).toList()));
+    }
+
+    /**
+     * Writes a request and its pin, and returns the pin. If either fails, the request ends again.
+     *
+     * @param credited the requests that the quota no longer counts
+     * @param leaving those among them that are for the same CID, and end here
+     */
+    private Pin write(Request request, Wish wish, List<Request> credited, List<Request> leaving) {
+        Pin stored = pins.stored(request.cid());
+        if (stored != null && stored.type() != PinType.DATA && stored.type() != PinType.META) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, request.cid() + " is a part of sharded content; pin the content's root");
+        }
+        records.checkWritable();
+        rows.beginWrite(request.key());
+        Pin written;
+        try {
+            putWithinQuota(request, credited);
+            if (stored == null) {
+                wish.parts().forEach(part -> writePart(request.user(), part));
+            }
+            PinOptions options = request.pin().options().toBuilder()
+                    .userAllocations(wish.pin().options().userAllocations())
+                    .build();
+            Pin given = wish.pin();
+            int depth = given.type() == PinType.DATA ? request.pin().maxDepth() : given.maxDepth();
+            written = pins.write(
+                    new Pin(given.cid(), given.type(), given.allocations(), depth, given.reference(), null, options),
+                    leaving);
+        } catch (RuntimeException e) {
+            undo(request, e);
+            throw e;
+        }
+        rows.endWrite(request.key());
+        records.end(leaving);
+        return written;
+    }
+
+    /**
+     * Concurrent requests all pass the first check. Each is checked again against the requests that precede it, and under Raft
+     * all peers agree on those.
+     */
+    private void putWithinQuota(Request request, List<Request> credited) {
+        Quota quota = quotas.of(request.user());
+        if (quota.equals(Quota.NONE)) {
+            records.put(request);
+            return;
+        }
+        Usage before = quotas.withUploads(request.user(), indexer.usageBefore(request, () -> records.put(request)));
+        // The usage includes requests that are about to be refused too, which the message should not show.
+        quota.check(request.user(), quota.cap(before), change(request, credited));
+    }
+
+    private void undo(Request request, RuntimeException cause) {
+        try {
+            records.end(List.of(request));
+            rows.endWrite(request.key());
+            reconcileOrLeave(request.cid());
+        } catch (RuntimeException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    /** Shards may belong to the content of several users, so they have no name or expiry, and go with their last meta pin. */
+    private void writePart(String user, Pin part) {
+        Pin stored = pins.stored(part.cid());
+        if (stored == null) {
+            pins.write(part.withOptions(part.options().toBuilder()
+                    .name("")
+                    .expireAt(null)
+                    .metadata(Map.of(RequestedPins.QUEUE_KEY, RequestMarks.queue(user)))
+                    .build()));
+        } else if (stored.type() != part.type()) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, "the content cannot be sharded in this way; choose another shard-size");
+        }
+    }
+
+    /** A time in nanoseconds that is a unit later than the last one. Random digits keep those of different peers apart. */
+    private long stamp(long unit) {
+        Instant now = clock.instant();
+        long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+        long random = ThreadLocalRandom.current().nextLong(unit);
+        return lastStamp.updateAndGet(last -> Math.max(nanos / unit, last / unit + 1) * unit + random);
+    }
+}

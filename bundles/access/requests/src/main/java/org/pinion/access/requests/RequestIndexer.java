@@ -1,0 +1,304 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.state.PinCodec;
+
+/**
+ * Keeps the {@link RequestRows} equal to the records, and publishes the events of requests. It applies changes in the order in
+ * which the consensus reports them, which under Raft is the same on every peer. Any thread; all but {@link #changed} may block.
+ */
+final class RequestIndexer {
+    static final String ADDED = "request.added";
+    static final String REMOVED = "request.removed";
+
+    private static final int MAX_PENDING = 65_536;
+    private static final int BATCH = 512;
+    private static final Duration COMPARISON_WAIT = Duration.ofSeconds(10);
+
+    private final RequestRows rows;
+    private final Part<ClusterRecords> records;
+    private final Part<PinCodec> codec;
+    private final Part<EventLog> events;
+    private final Map<String, CompletableFuture<Usage>> watched = new ConcurrentHashMap<>();
+    private final Object writing = new Object();
+
+    // Guarded by this.
+    private final Set<String> pending = new LinkedHashSet<>();
+    private boolean missedChanges = true;
+    private CompletableFuture<Boolean> compared = new CompletableFuture<>();
+
+    /** Whether rows are known or likely to be missing, as opposed to not having been compared yet. */
+    private volatile boolean incomplete;
+
+    private volatile boolean hasRequests;
+
+    RequestIndexer(RequestRows rows, Parts parts) {
+        this.rows = rows;
+        records = parts.of(ClusterRecords.class);
+        codec = parts.of(PinCodec.class);
+        events = parts.of(EventLog.class);
+    }
+
+    /** Notes a changed record. */
+    synchronized void changed(String key) {
+        hasRequests = true;
+        if (pending.size() < MAX_PENDING || watched.containsKey(key)) {
+            pending.add(key);
+        } else {
+            incomplete = true;
+            missedChanges();
+        }
+    }
+
+    /** Notes that records may have changed unnoticed. */
+    synchronized void missedChanges() {
+        missedChanges = true;
+        if (compared.isDone()) {
+            compared = new CompletableFuture<>();
+        }
+    }
+
+    /** Whether this peer has seen a request since it started. Never blocks. */
+    boolean hasRequests() {
+        return hasRequests;
+    }
+
+    /** Brings the rows up to date for a list. */
+    void refresh() {
+        if (incomplete || (!isCompared() && rows.isEmpty())) {
+            refreshExactly();
+        } else {
+            applyPending();
+        }
+    }
+
+    /** Brings the rows up to date for a quota, which must not rely on rows that have not been compared with the records. */
+    void refreshExactly() {
+        try {
+            Waits.await(comparison(), COMPARISON_WAIT, "indexing");
+        } catch (ClusterException e) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "this peer is still indexing the pin requests; try again in a moment", e);
+        }
+        applyPending();
+    }
+
+    boolean isCompared() {
+        return comparison().isDone();
+    }
+
+    private synchronized CompletableFuture<Boolean> comparison() {
+        return compared;
+    }
+
+    /** Runs the write of a new request, and returns its user's usage just before it in the order of all changes. */
+    Usage usageBefore(Request request, Runnable write) {
+        CompletableFuture<Usage> before = new CompletableFuture<>();
+        watched.put(request.key(), before);
+        try {
+            write.run();
+            refreshExactly();
+            return Waits.await(before, RequestRecords.WRITE_TIMEOUT, "indexing the pin request");
+        } finally {
+            watched.remove(request.key());
+        }
+    }
+
+    /** Applies the changes that have been noted so far. */
+    void applyPending() {
+        for (int batches = 0; batches <= MAX_PENDING / BATCH; batches++) {
+            synchronized (writing) {
+                List<String> keys = takePending();
+                try {
+                    apply(keys, true);
+                } catch (RuntimeException e) {
+                    missedChanges();
+                    throw e;
+                }
+                if (keys.size() < BATCH) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private synchronized List<String> takePending() {
+        List<String> keys = new ArrayList<>();
+        for (Iterator<String> all = pending.iterator(); all.hasNext() && keys.size() < BATCH; ) {
+            keys.add(all.next());
+            all.remove();
+        }
+        return keys;
+    }
+
+    private void apply(List<String> keys, boolean publishes) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        Map<String, Usage> usages = new HashMap<>();
+        List<Runnable> afterwards = new ArrayList<>();
+        for (String key : keys) {
+            Request old = rows.get(key);
+            byte[] value = records.get().get(RequestRecords.TABLE, key).orElse(null);
+            Request now = value == null ? null : Request.decode(value, 0, codec.get());
+            if (old != null) {
+                rows.remove(batch, old);
+                usages.put(
+                        old.user(),
+                        usages.computeIfAbsent(old.user(), rows::usage).minus(Usage.of(old)));
+            }
+            if (value != null && now != null && now.key().equals(key)) {
+                Usage before = usages.computeIfAbsent(now.user(), rows::usage);
+                rows.add(batch, now, value);
+                usages.put(now.user(), before.plus(Usage.of(now)));
+                CompletableFuture<Usage> watcher = watched.get(key);
+                if (watcher != null) {
+                    afterwards.add(() -> watcher.complete(before));
+                }
+            }
+            if (publishes) {
+                afterwards.add(() -> publish(old, now));
+            }
+        }
+        rows.write(batch, usages);
+        afterwards.forEach(Runnable::run);
+    }
+
+    private void publish(@Nullable Request old, @Nullable Request now) {
+        if (old == null && now != null && now.isVisible()) {
+            publish(ADDED, now);
+        } else if (old != null && old.isVisible() && (now == null || !now.isVisible()) && !hasAnother(old)) {
+            publish(REMOVED, old);
+        }
+    }
+
+    private boolean hasAnother(Request ended) {
+        String prefix = Request.prefix(ended.cid()) + ended.user() + "/";
+        try (Cursor<ClusterRecord> others = records.get()
+                .scan(RequestRecords.TABLE, prefix)
+                .filter(record -> {
+                    Request other = Request.decode(record.value(), 0, codec.get());
+                    return other != null && other.isVisible();
+                })) {
+            return others.next() != null;
+        }
+    }
+
+    private void publish(String type, Request request) {
+        EventLog log = events.now();
+        if (log != null) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("user", request.user());
+            fields.put("cid", request.cid());
+            fields.put("pin", request.ownForm(null));
+            log.publish(new Event(type, fields));
+        }
+    }
+
+    /** Stores the size of a request that needs no check against a quota. */
+    void finish(Request request, long bytes) {
+        synchronized (writing) {
+            Request old = rows.get(request.key());
+            if (old != null && old.isUnfinished() && old.size() == Request.UNKNOWN) {
+                WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+                Request now = old.withSize(bytes);
+                rows.remove(batch, old);
+                rows.add(batch, now, old.encode(codec.get()));
+                rows.write(
+                        batch,
+                        Map.of(
+                                old.user(),
+                                rows.usage(old.user()).minus(Usage.of(old)).plus(Usage.of(now))));
+            }
+        }
+    }
+
+    /** Compares all rows with the records if changes may have been missed, and returns whether it did. For one thread. */
+    boolean compareIfNeeded(BooleanSupplier stopped) {
+        synchronized (this) {
+            if (!missedChanges) {
+                return false;
+            }
+            missedChanges = false;
+        }
+        try {
+            compare(stopped);
+        } catch (RuntimeException e) {
+            missedChanges();
+            throw e;
+        }
+        synchronized (this) {
+            if (!missedChanges && !stopped.getAsBoolean()) {
+                incomplete = false;
+                compared.complete(true);
+            }
+        }
+        return true;
+    }
+
+    private void compare(BooleanSupplier stopped) {
+        List<String> different = new ArrayList<>();
+        try (Cursor<ClusterRecord> indexed = rows.records();
+                Cursor<ClusterRecord> stored = records.get().scan(RequestRecords.TABLE, "")) {
+            ClusterRecord row = indexed.next();
+            ClusterRecord record = stored.next();
+            if (record != null) {
+                hasRequests = true;
+            }
+            while ((row != null || record != null) && !stopped.getAsBoolean()) {
+                int order = row == null ? 1 : record == null ? -1 : row.key().compareTo(record.key());
+                if (!Objects.equals(row, record)) {
+                    different.add(
+                            Objects.requireNonNull(order <= 0 ? row : record).key());
+                }
+                row = order <= 0 ? indexed.next() : row;
+                record = order >= 0 ? stored.next() : record;
+                if (different.size() >= BATCH || (row == null && record == null)) {
+                    if (different.size() >= BATCH) {
+                        incomplete = true;
+                    }
+                    synchronized (writing) {
+                        apply(different, false);
+                    }
+                    different.clear();
+                }
+            }
+        }
+    }
+}

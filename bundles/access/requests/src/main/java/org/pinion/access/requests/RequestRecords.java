@@ -1,0 +1,212 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.state.PinCodec;
+
+/**
+ * The requests in the cluster records. The end of a request is a record of its own, so that no concurrent write undoes it, and so
+ * that an ended request differs from one that has not arrived. Blocks; any thread.
+ *
+ * <pre>
+ * requests       CID/user/version             the request
+ * request-ends   CID's last byte/CID/version  u64 time in seconds | the request, if it ended with the removal of its pin
+ * </pre>
+ */
+final class RequestRecords {
+    static final String TABLE = "requests";
+    static final String ENDS = "request-ends";
+    static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The ends are spread over this many prefixes, so that they can be read a part at a time. */
+    static final int END_PARTS = 256;
+
+    private static final int WRITES_AT_ONCE = 128;
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final Part<ClusterRecords> records;
+    private final Part<PinCodec> codec;
+    private final InstantSource clock;
+
+    /** The end of a request. */
+    record End(String key, Cid cid, Instant time) {}
+
+    RequestRecords(Parts parts, InstantSource clock) {
+        records = parts.of(ClusterRecords.class);
+        codec = parts.of(PinCodec.class);
+        this.clock = clock;
+    }
+
+    boolean isWritable() {
+        ClusterRecords current = records.now();
+        return current != null && current.unavailable().isEmpty();
+    }
+
+    /** Fails with the reason why this peer cannot write records, if there is one. */
+    void checkWritable() {
+        records.get().unavailable().ifPresent(reason -> {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, reason);
+        });
+    }
+
+    /** The requests for a CID that have not ended, oldest first. */
+    List<Request> of(Cid cid) {
+        return scan(Request.prefix(cid));
+    }
+
+    /** The requests that a user has for a CID and can see, oldest first. */
+    List<Request> of(Cid cid, String user) {
+        return scan(Request.prefix(cid) + user + "/").stream()
+                .filter(Request::isVisible)
+                .toList();
+    }
+
+    private List<Request> scan(String prefix) {
+        List<Request> found = new ArrayList<>();
+        try (Cursor<ClusterRecord> all = records.get().scan(TABLE, prefix)) {
+            for (ClusterRecord record = all.next(); record != null; record = all.next()) {
+                Request request = Request.decode(record.value(), 0, codec.get());
+                if (request != null && !hasEnded(request.cid(), request.version())) {
+                    found.add(request);
+                }
+            }
+        }
+        found.sort(Comparator.comparingLong(Request::created).thenComparingLong(Request::version));
+        return found;
+    }
+
+    boolean hasEnded(Cid cid, long version) {
+        return records.get().get(ENDS, endKey(cid, version)).isPresent();
+    }
+
+    /** The request as it will be read, for example with its expiry in whole seconds. */
+    Request normalize(Request request) {
+        return Objects.requireNonNull(Request.decode(request.encode(codec.get()), 0, codec.get()));
+    }
+
+    void put(Request request) {
+        await(List.of(records.get().put(TABLE, request.key(), request.encode(codec.get()))));
+    }
+
+    /** Ends requests for good. */
+    void end(List<Request> requests) {
+        end(requests, false);
+    }
+
+    /** Ends requests because somebody removes their pin. Restoring the pin brings them back. */
+    void endWithPin(List<Request> requests) {
+        end(requests, true);
+    }
+
+    private void end(List<Request> requests, boolean restorable) {
+        for (int from = 0; from < requests.size(); from += WRITES_AT_ONCE) {
+            List<CompletionStage<Void>> writes = new ArrayList<>();
+            for (Request request : requests.subList(from, Math.min(from + WRITES_AT_ONCE, requests.size()))) {
+                byte[] kept = restorable && request.isVisible() ? request.encode(codec.get()) : new byte[0];
+                byte[] end = ByteBuffer.allocate(Long.BYTES + kept.length)
+                        .putLong(clock.instant().getEpochSecond())
+                        .put(kept)
+                        .array();
+                ClusterRecords target = records.get();
+                writes.add(target.put(ENDS, endKey(request.cid(), request.version()), end)
+                        .thenCompose(ended -> target.delete(TABLE, request.key())));
+            }
+            await(writes);
+        }
+    }
+
+    /** The requests for a CID that ended with the removal of its pin, by version. */
+    SortedMap<Long, Request> endedWithPin(Cid cid) {
+        SortedMap<Long, Request> found = new TreeMap<>();
+        try (Cursor<ClusterRecord> all = records.get().scan(ENDS, endPrefix(cid))) {
+            for (ClusterRecord record = all.next(); record != null; record = all.next()) {
+                Request request = Request.decode(record.value(), Long.BYTES, codec.get());
+                if (request != null) {
+                    found.put(request.version(), request);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** The ends in one of the {@link #END_PARTS}. */
+    Cursor<End> ends(int part) {
+        return records.get()
+                .scan(ENDS, HEX.toHexDigits((byte) part) + "/")
+                .map(record -> new End(
+                        record.key(),
+                        Request.cidOf(record.key().substring("00/".length())),
+                        Instant.ofEpochSecond(ByteBuffer.wrap(record.value()).getLong())));
+    }
+
+    boolean hasEnds() {
+        try (Cursor<ClusterRecord> all = records.get().scan(ENDS, "")) {
+            return all.next() != null;
+        }
+    }
+
+    /** Deletes the records of ended requests for a CID, which a crash or a concurrent write has left. */
+    void deleteLeftovers(Cid cid) {
+        List<CompletionStage<Void>> writes = new ArrayList<>();
+        try (Cursor<ClusterRecord> all = records.get().scan(TABLE, Request.prefix(cid))) {
+            for (ClusterRecord record = all.next();
+                    record != null && writes.size() < WRITES_AT_ONCE;
+                    record = all.next()) {
+                Request request = Request.decode(record.value(), 0, codec.get());
+                if (request != null && hasEnded(cid, request.version())) {
+                    writes.add(records.get().delete(TABLE, record.key()));
+                }
+            }
+        }
+        await(writes);
+    }
+
+    void forget(List<End> ends) {
+        await(ends.stream().map(end -> records.get().delete(ENDS, end.key())).toList());
+    }
+
+    private static void await(List<CompletionStage<Void>> writes) {
+        writes.forEach(write -> Waits.await(write, WRITE_TIMEOUT, "writing a pin request"));
+    }
+
+    private static String endKey(Cid cid, long version) {
+        return endPrefix(cid) + HEX.toHexDigits(version);
+    }
+
+    private static String endPrefix(Cid cid) {
+        byte[] bytes = cid.bytes();
+        return HEX.toHexDigits(bytes[bytes.length - 1]) + "/" + Request.prefix(cid);
+    }
+}

@@ -1,0 +1,260 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.state.PinCodec;
+
+/**
+ * This peer's index of the requests, in the datastore. Blocks; any thread reads, and {@link RequestIndexer} writes.
+ *
+ * <pre>
+ * META "requests/"  k KEY                     = i64 size | the record's value
+ *                   t USER 0 ~created version = the same
+ *                   c USER 0 KEY                by user and CID
+ *                   e expiry KEY                by expiry, in seconds
+ *                   f USER 0 KEY                unfinished
+ *                   p USER 0 KEY                waiting for a size, to be checked or released
+ *                   u USER                    = usage
+ *                   i KEY                       written here, but perhaps not pinned yet
+ * </pre>
+ *
+ * The size in a row is the one that this peer has learned since the record was written.
+ */
+final class RequestRows {
+    /** The requests that only count as unfinished. */
+    static final char UNFINISHED = 'f';
+
+    /** The requests that need a decision once a size is known. */
+    static final char UNDECIDED = 'p';
+
+    /** All requests. */
+    static final char ALL = 'k';
+
+    private static final byte[] EMPTY = new byte[0];
+
+    private final Part<Datastore> store;
+    private final Part<PinCodec> codec;
+
+    /**
+     * A request at its place in a list.
+     *
+     * @param position where to continue behind it
+     */
+    record Listed(Request request, String position) {}
+
+    RequestRows(Parts parts) {
+        store = parts.of(Datastore.class);
+        codec = parts.of(PinCodec.class);
+    }
+
+    @Nullable
+    Request get(String key) {
+        byte[] row = store.get().get(Space.META, key(ALL, key));
+        return row == null ? null : decode(row);
+    }
+
+    private @Nullable Request decode(byte[] row) {
+        Request request = Request.decode(row, Long.BYTES, codec.get());
+        return request == null ? null : request.withSize(ByteBuffer.wrap(row).getLong());
+    }
+
+    /** The records as they were indexed, in the order of their keys. */
+    Cursor<ClusterRecord> records() {
+        return scan(ALL, "", "")
+                .map(row -> new ClusterRecord(
+                        RequestRecords.TABLE,
+                        text(row),
+                        Arrays.copyOfRange(row.value(), Long.BYTES, row.value().length)));
+    }
+
+    boolean isEmpty() {
+        try (Cursor<Row> rows = scan(ALL, "", "")) {
+            return rows.next() == null;
+        }
+    }
+
+    /** A user's requests that were created before a time in nanoseconds, newest first. */
+    Cursor<Request> newestFirst(String user, long before) {
+        return present(scan('t', user + "\0", hex(~(before - 1))), row -> decode(row.value()))
+                .filter(Request::isVisible);
+    }
+
+    /** A user's requests in the order of their CIDs, from behind one of them. */
+    Cursor<Request> byCid(String user, @Nullable Cid after) {
+        String prefix = user + "\0";
+        // No user's name has a character above the tilde.
+        return present(
+                        scan('c', prefix, after == null ? "" : Request.prefix(after) + "\177"),
+                        row -> get(text(row).substring(prefix.length())))
+                .filter(Request::isVisible);
+    }
+
+    /** The requests that expired before a time, the earliest first. */
+    Cursor<Request> expiredBefore(Instant when) {
+        return present(
+                store.get().scan(Space.META, key('e', ""), key('e', hex(when.getEpochSecond()))),
+                row -> get(text(row).substring(2 * Long.BYTES)));
+    }
+
+    /** Up to {@code limit} requests of {@link #ALL}, {@link #UNFINISHED} or {@link #UNDECIDED}, from behind a position. */
+    List<Listed> page(char list, String after, int limit) {
+        return page(scan(list, "", after.isEmpty() ? "" : after + "\0"), limit);
+    }
+
+    /** Up to {@code limit} of a user's requests in {@link #UNFINISHED} or {@link #UNDECIDED}. */
+    List<Listed> ofUser(char list, String user, int limit) {
+        return page(scan(list, user + "\0", ""), limit);
+    }
+
+    private List<Listed> page(Cursor<Row> rows, int limit) {
+        List<Listed> page = new ArrayList<>();
+        try (rows) {
+            for (Row row = rows.next(); row != null && page.size() < limit; row = rows.next()) {
+                String position = text(row);
+                Request request =
+                        row.value().length > 0 ? decode(row.value()) : get(position.substring(position.indexOf(0) + 1));
+                if (request != null) {
+                    page.add(new Listed(request, position));
+                }
+            }
+        }
+        return page;
+    }
+
+    Usage usage(String user) {
+        return Usage.decode(store.get().get(Space.META, key('u', user)));
+    }
+
+    /** The users that have requests, sorted. */
+    Cursor<String> users() {
+        return scan('u', "", "").map(RequestRows::text);
+    }
+
+    /** Stages the rows of a request whose record has that value. */
+    void add(WriteBatch batch, Request request, byte[] value) {
+        byte[] row = ByteBuffer.allocate(Long.BYTES + value.length)
+                .putLong(request.size())
+                .put(value)
+                .array();
+        String key = request.key();
+        batch.put(Space.META, key(ALL, key), row).put(Space.META, timeKey(request), row);
+        emptyRows(request, key).forEach(name -> batch.put(Space.META, name, EMPTY));
+    }
+
+    void remove(WriteBatch batch, Request request) {
+        String key = request.key();
+        batch.delete(Space.META, key(ALL, key)).delete(Space.META, timeKey(request));
+        emptyRows(request, key).forEach(name -> batch.delete(Space.META, name));
+    }
+
+    private static byte[] timeKey(Request request) {
+        return key('t', request.user() + "\0" + hex(~request.created()) + hex(~request.version()));
+    }
+
+    private static List<byte[]> emptyRows(Request request, String key) {
+        String ofUser = request.user() + "\0" + key;
+        List<byte[]> keys = new ArrayList<>(List.of(key('c', ofUser)));
+        Instant end = request.pin().options().expireAt();
+        if (end != null) {
+            keys.add(key('e', hex(end.getEpochSecond()) + key));
+        }
+        if (!request.isVisible() || request.size() == Request.UNCHECKED) {
+            keys.add(key(UNDECIDED, ofUser));
+        } else if (request.isUnfinished()) {
+            keys.add(key(UNFINISHED, ofUser));
+        }
+        return keys;
+    }
+
+    /** Writes staged rows together with the usage that results from them. */
+    void write(WriteBatch batch, Map<String, Usage> usages) {
+        usages.forEach((user, usage) -> {
+            if (usage.equals(Usage.NONE)) {
+                batch.delete(Space.META, key('u', user));
+            } else {
+                batch.put(Space.META, key('u', user), usage.encode());
+            }
+        });
+        if (!batch.isEmpty()) {
+            store.get().write(batch, Durability.LATER);
+        }
+    }
+
+    /** Notes that a request is about to be written. The note reaches the disk no later than the record does. */
+    void beginWrite(String key) {
+        write(new WriteBatch(Purpose.RECORDS).put(Space.META, key('i', key), EMPTY), Map.of());
+    }
+
+    void endWrite(String key) {
+        write(new WriteBatch(Purpose.MAKING_ROOM).delete(Space.META, key('i', key)), Map.of());
+    }
+
+    /** The keys of the requests whose write has begun and not ended; there is at most one for each writing thread. */
+    List<String> openWrites() {
+        List<String> keys = new ArrayList<>();
+        try (Cursor<Row> rows = scan('i', "", "")) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                keys.add(text(row));
+            }
+        }
+        return keys;
+    }
+
+    private Cursor<Row> scan(char kind, String prefix, String from) {
+        byte[] end = key(kind, prefix);
+        end[end.length - 1]++;
+        return store.get().scan(Space.META, key(kind, prefix + from), end);
+    }
+
+    private static Cursor<Request> present(Cursor<Row> rows, Function<Row, @Nullable Request> read) {
+        return rows.map(row -> Optional.ofNullable(read.apply(row)))
+                .filter(Optional::isPresent)
+                .map(Optional::orElseThrow);
+    }
+
+    private static byte[] key(char kind, String rest) {
+        return ("requests/" + kind + rest).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String text(Row row) {
+        int start = "requests/k".length();
+        return new String(row.key(), start, row.key().length - start, StandardCharsets.UTF_8);
+    }
+
+    private static String hex(long number) {
+        return HexFormat.of().toHexDigits(number);
+    }
+}

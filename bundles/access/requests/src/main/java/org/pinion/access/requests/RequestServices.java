@@ -1,0 +1,44 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.part.Parts;
+
+/** The parts of this bundle that most of its classes work with. */
+record RequestServices(
+        Parts parts,
+        Executors executors,
+        Workers workers,
+        RequestRecords records,
+        RequestRows rows,
+        RequestIndexer indexer,
+        SharedPins pins,
+        Quotas quotas) {
+    /** Each worker waits for two commits, so their number is the size of a group commit. */
+    private static final int WORKERS = 64;
+
+    private static final int MAX_WAITING = 16_384;
+
+    static RequestServices of(Parts parts, Executors executors) {
+        Workers workers = executors.workers("access.requests", WORKERS, MAX_WAITING);
+        RequestRecords records = new RequestRecords(parts, executors.clock());
+        RequestRows rows = new RequestRows(parts);
+        RequestIndexer indexer = new RequestIndexer(rows, parts);
+        SharedPins pins = new SharedPins(records, parts, workers, executors.clock());
+        return new RequestServices(
+                parts, executors, workers, records, rows, indexer, pins, new Quotas(parts, rows, indexer, pins));
+    }
+}

@@ -1,0 +1,409 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.cluster.RequestedPinStore;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.state.PinCodec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes requests and pins converge in the background, after concurrent changes, crashes, expiries and changes by peers that know
+ * nothing of requests. It has no timer while the cluster has no requests. The listeners never block.
+ */
+final class RequestUpkeep implements RecordListener, PinsetListener, StatusListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.requests");
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A change is left alone this long, because the peer that made it is normally about to complete it. */
+    private static final Duration SETTLE = Duration.ofSeconds(2);
+
+    private static final Duration RETRY = Duration.ofSeconds(30);
+    private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
+
+    /** A pin that still lists a request whose end is older stays pinned. */
+    private static final Duration KEEP_ENDS = Duration.ofDays(30);
+
+    private static final int MAX_DUE = 50_000;
+    private static final int PAGE = 1_000;
+
+    private final RequestServices services;
+    private final RequestRecords records;
+    private final RequestIndexer indexer;
+    private final SharedPins pins;
+    private final RequestChanges changes;
+    private final Executors executors;
+    private final Lane lane;
+    private final Lane indexing;
+    private final UpkeepTurns turns;
+    private final SizeChecks sizes;
+    private final Part<RequestedPinStore> store;
+    private final Part<Quorum> quorum;
+    private final List<Part<?>> needed;
+    private final AtomicBoolean indexQueued = new AtomicBoolean();
+    private final AtomicBoolean ticking = new AtomicBoolean();
+    private final Map<Cid, Long> due = new ConcurrentHashMap<>();
+    private final Map<Cid, Removal> removals = new ConcurrentHashMap<>();
+    private final Queue<String> interruptedWrites = new ConcurrentLinkedQueue<>();
+    private volatile boolean sweepWanted;
+    private volatile boolean closed;
+    private boolean opened;
+
+    // Confined to the lane.
+    private long sweptNanos;
+    private @Nullable String sweepPosition;
+    private int endPart = RequestRecords.END_PARTS;
+
+    /**
+     * The removal of a pin that may have requests.
+     *
+     * @param byMistake whether this peer removed it for lack of requests just as another peer wrote it for a new one
+     */
+    private record Removal(Pin pin, Instant time, long nanos, boolean byMistake) {}
+
+    RequestUpkeep(PeerId self, RequestServices services, RequestChanges changes) {
+        this.services = services;
+        records = services.records();
+        indexer = services.indexer();
+        pins = services.pins();
+        this.changes = changes;
+        executors = services.executors();
+        lane = executors.lane("access.requests.upkeep", 16);
+        indexing = executors.lane("access.requests.index", 16);
+        turns = new UpkeepTurns(self, services);
+        sizes = new SizeChecks(services, changes, turns);
+        Parts parts = services.parts();
+        store = parts.of(RequestedPinStore.class);
+        quorum = parts.of(Quorum.class);
+        needed = List.of(parts.of(Datastore.class), parts.of(ClusterRecords.class), parts.of(PinCodec.class));
+    }
+
+    /** Indexes the records, now and whenever a service that holds them is replaced. */
+    void start() {
+        needed.forEach(part -> part.listen(() -> {
+            indexer.missedChanges();
+            indexSoon();
+        }));
+        indexSoon();
+    }
+
+    @Override
+    public void changed(String table, String key) {
+        if (table.equals(RequestRecords.TABLE)) {
+            indexer.changed(key);
+            indexSoon();
+            checkLater(Request.cidOf(key), SETTLE);
+        }
+    }
+
+    @Override
+    public void pinned(Pin pin) {
+        if (indexer.hasRequests() || RequestMarks.isRestored(pin)) {
+            checkLater(pin.cid(), SETTLE);
+        }
+    }
+
+    @Override
+    public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
+        if (status == TrackerStatus.PINNED && indexer.hasRequests()) {
+            checkLater(cid, SETTLE);
+        }
+    }
+
+    @Override
+    public void unpinned(Pin pin) {
+        Pin released = pins.takeReleased(pin.cid());
+        if (indexer.hasRequests() && removals.size() < MAX_DUE) {
+            boolean byMistake = released != null && !RequestMarks.isSame(released, pin);
+            removals.put(pin.cid(), new Removal(pin, executors.clock().instant(), executors.nanoTime(), byMistake));
+            startTicking();
+        }
+    }
+
+    private void checkLater(Cid cid, Duration delay) {
+        if (due.size() < MAX_DUE) {
+            due.merge(
+                    cid,
+                    executors.nanoTime() + delay.toNanos(),
+                    (earlier, later) -> earlier - later < 0 ? earlier : later);
+        } else {
+            sweepWanted = true;
+        }
+        startTicking();
+    }
+
+    private void indexSoon() {
+        if (indexQueued.compareAndSet(false, true)) {
+            indexing.executeAlways(this::index);
+        }
+    }
+
+    private void index() {
+        indexQueued.set(false);
+        if (closed || needed.stream().anyMatch(part -> part.now() == null)) {
+            return; // its arrival starts this again
+        }
+        try {
+            if (!opened) {
+                interruptedWrites.addAll(services.rows().openWrites());
+                opened = true;
+            }
+            if (indexer.compareIfNeeded(() -> closed) && (indexer.hasRequests() || records.hasEnds())) {
+                sweepWanted = true;
+                startTicking();
+            }
+            indexer.applyPending();
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "cannot index the pin requests, retrying: {}",
+                    ClusterException.of(e).getMessage());
+            indexing.schedule(UpkeepTurns.PATIENCE, this::indexSoon);
+        }
+    }
+
+    private void startTicking() {
+        if (!ticking.get() && ticking.compareAndSet(false, true)) {
+            lane.executeAlways(() -> lane.schedule(TICK, this::tick));
+        }
+    }
+
+    private void tick() {
+        if (closed) {
+            return;
+        }
+        lane.schedule(TICK, this::tick);
+        if (!indexer.isCompared()) {
+            indexSoon();
+        }
+        if (!records.isWritable() || store.now() == null) {
+            return;
+        }
+        turns.refresh();
+        attempt("handle removed pins", this::handleRemovals);
+        attempt("complete interrupted requests", this::completeInterruptedWrites);
+        attempt("adjust pins to their requests", this::checkDue);
+        if (indexer.isCompared()) {
+            attempt("end expired requests", this::endExpired);
+            attempt("check the sizes of requests", sizes::step);
+            attempt("compare requests and pins", this::sweep);
+        }
+    }
+
+    private void attempt(String what, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            LOG.debug("cannot {} now", what, e);
+        }
+    }
+
+    private void handleRemovals() {
+        for (Removal removal : removals.values()) {
+            // A mistake is repaired well before the other peers take the removal for somebody's wish.
+            boolean isDue = removal.byMistake || executors.nanoTime() - removal.nanos >= 2 * SETTLE.toNanos();
+            if (isDue && !closed) {
+                Cid cid = removal.pin.cid();
+                attempt(
+                        "handle the removal of " + cid,
+                        () -> pins.locked(cid, () -> handle(removal) && removals.remove(cid, removal)));
+            }
+        }
+    }
+
+    /** Returns whether the removal has been dealt with. */
+    private boolean handle(Removal removal) {
+        Pin pin = removal.pin;
+        if (pins.stored(pin.cid()) != null) {
+            return true;
+        }
+        if (removal.byMistake && !pin.isExpired(executors.clock().instant())) {
+            pins.write(pin);
+            return true;
+        }
+        List<Request> requests = records.of(pin.cid());
+        if (requests.stream().noneMatch(Request::holdsPin)) {
+            return true;
+        }
+        if (!turns.isDue(pin.cid().toString(), "removal " + pin.cid())) {
+            return false;
+        }
+        // A peer of IPFS Cluster unpins without ending the requests. Raft has no such members, so there requests decide
+        // alone.
+        if (quorum.now() == null) {
+            Predicate<Request> covered = RequestMarks.isMarked(pin)
+                    ? RequestMarks.covers(pin)
+                    : request -> request.createdAt().isBefore(removal.time);
+            boolean hasExpired = pin.isExpired(removal.time);
+            records.endWithPin(requests.stream()
+                    .filter(covered.and(Request::holdsPin))
+                    .filter(request -> !hasExpired || request.pin().isExpired(removal.time))
+                    .toList());
+        }
+        pins.reconcile(pin.cid(), true);
+        return true;
+    }
+
+    /** Pins what this peer had requested when it crashed, unless the request turns out to exceed the quota. */
+    private void completeInterruptedWrites() {
+        for (String key = interruptedWrites.peek();
+                key != null && indexer.isCompared();
+                key = interruptedWrites.peek()) {
+            String interrupted = key;
+            Cid cid = Request.cidOf(key);
+            pins.locked(cid, () -> {
+                if (!services.rows().openWrites().contains(interrupted)) {
+                    return false; // it was only in progress
+                }
+                Pin stored = pins.stored(cid);
+                List<Request> unpinned = records.of(cid).stream()
+                        .filter(request -> request.key().equals(interrupted))
+                        .filter(request ->
+                                stored == null || !RequestMarks.covers(stored).test(request))
+                        .toList();
+                records.end(unpinned.stream()
+                        .filter(request -> !services.quotas().fits(request))
+                        .toList());
+                pins.reconcile(cid, !unpinned.isEmpty());
+                services.rows().endWrite(interrupted);
+                return true;
+            });
+            interruptedWrites.remove();
+        }
+    }
+
+    private void checkDue() {
+        long start = executors.nanoTime();
+        for (Map.Entry<Cid, Long> entry : due.entrySet()) {
+            // The other duties of a tick must not wait for a long backlog.
+            if (closed || executors.nanoTime() - start > TICK.toNanos() / 2) {
+                return;
+            }
+            if (entry.getValue() - start <= 0 && due.remove(entry.getKey(), entry.getValue())) {
+                check(entry.getKey());
+            }
+        }
+    }
+
+    private void check(Cid cid) {
+        try {
+            List<Request> requests = records.of(cid);
+            if (indexer.isCompared()) {
+                sizes.check(requests);
+            }
+            if (!pins.differs(cid, requests)) {
+                return;
+            }
+            if (turns.isDue(cid.toString(), "pin " + cid)) {
+                pins.locked(cid, () -> {
+                    pins.reconcile(cid, false);
+                    return true;
+                });
+            } else {
+                checkLater(cid, UpkeepTurns.PATIENCE);
+            }
+        } catch (ClusterException e) {
+            LOG.warn("cannot adjust the pin of {} to its requests, retrying: {}", cid, e.getMessage());
+            checkLater(cid, RETRY);
+        }
+    }
+
+    private void endExpired() {
+        List<Request> expired = new ArrayList<>();
+        try (Cursor<Request> all = services.rows().expiredBefore(store.get().expiryClock())) {
+            for (Request request = all.next(); request != null && expired.size() < PAGE; request = all.next()) {
+                if (turns.isDue(request.cid().toString(), request.key())) {
+                    expired.add(request);
+                }
+            }
+        }
+        changes.endAll(expired);
+    }
+
+    /** Looks at a page of all requests and of their ends, for whatever no listener has reported. */
+    private void sweep() {
+        String position = sweepPosition;
+        if (position == null && endPart == RequestRecords.END_PARTS) {
+            if (!sweepWanted && executors.nanoTime() - sweptNanos < SWEEP_INTERVAL.toNanos()) {
+                return;
+            }
+            sweepWanted = false;
+            sweptNanos = executors.nanoTime();
+            position = "";
+            endPart = 0;
+        }
+        if (position != null) {
+            List<RequestRows.Listed> page = services.rows().page(RequestRows.ALL, position, PAGE);
+            sweepPosition = page.size() < PAGE ? null : page.get(PAGE - 1).position();
+            page.stream().map(listed -> listed.request().cid()).distinct().forEach(this::check);
+        }
+        for (int seen = 0; seen < PAGE && endPart < RequestRecords.END_PARTS && !closed; ) {
+            seen += sweepEnds(endPart++);
+        }
+    }
+
+    private int sweepEnds(int part) {
+        Instant old = executors.clock().instant().minus(KEEP_ENDS);
+        List<RequestRecords.End> forgotten = new ArrayList<>();
+        int seen = 0;
+        Cid last = null;
+        try (Cursor<RequestRecords.End> ends = records.ends(part)) {
+            for (RequestRecords.End end = ends.next(); end != null && !closed; end = ends.next(), seen++) {
+                if (last == null || !end.cid().equals(last)) {
+                    last = end.cid();
+                    records.deleteLeftovers(last);
+                    check(last);
+                }
+                if (end.time().isBefore(old) && forgotten.size() < PAGE && !due.containsKey(end.cid())) {
+                    forgotten.add(end);
+                }
+            }
+        }
+        records.forget(forgotten);
+        return seen;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        indexing.close();
+        lane.close();
+    }
+}

@@ -1,0 +1,76 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.RequestedPins;
+import org.pinion.spi.config.Secrets;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.records.RecordListener;
+
+/** Assembles the requests and quotas of users, and registers their services. */
+@Component(
+        name = "org.pinion.access.requests",
+        service = {},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class RequestsComponent {
+    private final RequestServices services;
+    private final RequestUpkeep upkeep;
+    private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
+
+    /** The services that it uses need not be available yet. */
+    @Activate
+    public RequestsComponent(BundleContext context, @Reference Executors executors, @Reference Secrets secrets) {
+        services = RequestServices.of(new Parts(context), executors);
+        RequestChanges changes = new RequestChanges(services);
+        upkeep = new RequestUpkeep(secrets.peerId(), services, changes);
+        register(context, RecordListener.class, upkeep);
+        register(context, PinsetListener.class, upkeep);
+        register(context, StatusListener.class, upkeep);
+        upkeep.start();
+        register(context, RequestedPins.class, services.pins());
+        register(context, PinRequests.class, new UserRequests(services, changes));
+        register(context, EndpointProvider.class, new QuotaEndpoints(services, changes));
+    }
+
+    private <T> void register(BundleContext context, Class<T> type, T service) {
+        registrations.add(context.registerService(type, service, null));
+    }
+
+    /** Users, and changes of the pins that they have requested, get 503 until the bundle is back. */
+    @Deactivate
+    void close() {
+        // The listeners go last, so that no quota is checked against an index that misses changes.
+        Collections.reverse(registrations);
+        registrations.forEach(ServiceRegistration::unregister);
+        services.parts().close();
+        upkeep.close();
+        services.workers().close();
+    }
+}

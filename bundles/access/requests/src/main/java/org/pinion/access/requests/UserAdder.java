@@ -1,0 +1,132 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddSource;
+import org.pinion.spi.adder.AddTarget;
+import org.pinion.spi.adder.Adder;
+import org.pinion.spi.adder.MergingAdder;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.part.Parts;
+
+/** Adds content for one user: its bytes count against the quota as they arrive, and each root becomes a request. */
+final class UserAdder implements Adder, MergingAdder {
+    /** After this many blocks an upload reads the quota and the usage again. */
+    private static final int BLOCKS_PER_LOOKUP = 64;
+
+    private final UserView.Sources sources;
+    private final Quotas quotas;
+    private final Caller caller;
+
+    UserAdder(UserView.Sources sources, Caller caller) {
+        this.sources = sources;
+        quotas = sources.services().quotas();
+        this.caller = caller;
+    }
+
+    @Override
+    public Cid add(AddSource source, AddParams params, AddOutput output) throws IOException {
+        return add(source, params, output, new Upload(null, cid -> {}));
+    }
+
+    @Override
+    public Adder merging(PinMerge merge, Consumer<Cid> alreadyPinned) {
+        PinMerge recursive = new PinMerge(merge.cleared(), false);
+        return (source, params, output) -> add(source, params, output, new Upload(recursive, alreadyPinned));
+    }
+
+    private Cid add(AddSource source, AddParams params, AddOutput output, Upload upload) throws IOException {
+        if (caller.role().includes(Role.MANAGE) && UserPinset.hasReservedMetadata(params.pin())) {
+            return upload.operatorsAdder().add(source, params, output);
+        }
+        RequestChanges.checkAllowed(caller, params.pin());
+        if (params.noPin()) {
+            RequestChanges.require(caller, Role.ADMIN, "add content without pinning it");
+        }
+        Quota quota = quotas.of(caller.user());
+        if (!quota.equals(Quota.NONE) && !params.noPin()) {
+            quotas.check(caller.user(), quota, new Usage(0, 0, 1, 0));
+        }
+        try {
+            return sources.adder().get().addingTo(upload).add(source, params, output);
+        } finally {
+            upload.stopCounting();
+        }
+    }
+
+    private final class Upload implements AddTarget {
+        private final @Nullable PinMerge merge;
+        private final Consumer<Cid> alreadyPinned;
+        private final List<Pin> parts = new ArrayList<>();
+        private Quota quota = Quota.NONE;
+        private long storedBytes;
+        private long blocks;
+        private long counted;
+
+        Upload(@Nullable PinMerge merge, Consumer<Cid> alreadyPinned) {
+            this.merge = merge;
+            this.alreadyPinned = alreadyPinned;
+        }
+
+        Adder operatorsAdder() {
+            Parts services = sources.services().parts();
+            return merge == null
+                    ? services.of(Adder.class).get()
+                    : services.of(MergingAdder.class).get().merging(merge, alreadyPinned);
+        }
+
+        @Override
+        public void receive(int bytes) {
+            if (blocks++ % BLOCKS_PER_LOOKUP == 0) {
+                quota = quotas.of(caller.user());
+                storedBytes = quotas.storedBytes(caller.user());
+            }
+            counted += bytes;
+            long otherUploads = quotas.countUpload(caller.user(), bytes) - counted;
+            quota.checkBytes(caller.user(), storedBytes + otherUploads, counted, true);
+        }
+
+        @Override
+        public void pin(Pin pin, long bytes) {
+            if (pin.type() != PinType.DATA && pin.type() != PinType.META) {
+                parts.add(pin);
+                return;
+            }
+            stopCounting(); // the request counts the bytes from here on
+            if (sources.changes()
+                    .pin(caller, new RequestChanges.Wish(pin, merge, bytes, List.copyOf(parts)))
+                    .alreadyPinned()) {
+                alreadyPinned.accept(pin.cid());
+            }
+            parts.clear();
+        }
+
+        void stopCounting() {
+            quotas.countUpload(caller.user(), -counted);
+            counted = 0;
+        }
+    }
+}

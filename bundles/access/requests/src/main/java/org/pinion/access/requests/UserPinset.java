@@ -1,0 +1,166 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinQuery;
+
+/** The pin set for one user. */
+final class UserPinset implements Pinset, PinMerger {
+    private final UserView.Sources sources;
+    private final RequestServices services;
+    private final RequestChanges changes;
+    private final Caller caller;
+    private final OwnPins own;
+
+    UserPinset(UserView.Sources sources, Caller caller, OwnPins own) {
+        this.sources = sources;
+        services = sources.services();
+        changes = sources.changes();
+        this.caller = caller;
+        this.own = own;
+    }
+
+    @Override
+    public CompletionStage<Pin> pin(Pin pin) {
+        return change(pin, null).thenApply(Result::pin);
+    }
+
+    @Override
+    public CompletionStage<Result> merge(Pin pin, PinMerge merge) {
+        return change(pin, merge);
+    }
+
+    private CompletionStage<Result> change(Pin pin, @Nullable PinMerge merge) {
+        return changes.<CompletionStage<Result>>start(() -> {
+                    if (!actsAsOperator(pin)) {
+                        return CompletableFuture.completedFuture(
+                                changes.pin(caller, new RequestChanges.Wish(updated(pin), merge)));
+                    }
+                    return merge == null
+                            ? sources.pinset().get().pin(pin).thenApply(written -> new Result(written, false))
+                            : sources.merger().get().merge(pin, merge);
+                })
+                .thenCompose(result -> result);
+    }
+
+    /** A manager changes the shared pin if it is somebody else's, and with options that a request cannot have. */
+    private boolean actsAsOperator(Pin pin) {
+        Cid source = pin.options().pinUpdate();
+        return caller.role().includes(Role.MANAGE)
+                && (hasReservedMetadata(pin.options()) || isOthers(pin.cid()) || (source != null && isOthers(source)));
+    }
+
+    static boolean hasReservedMetadata(PinOptions options) {
+        return options.metadata().keySet().stream().anyMatch(key -> key.startsWith(RequestChanges.RESERVED));
+    }
+
+    private boolean isOthers(Cid cid) {
+        return services.pins().stored(cid) != null && own.request(cid) == null;
+    }
+
+    /** The pin that the user asks for: without allocations, and for {@code pin update} a copy of their pin of the source. */
+    private Pin updated(Pin pin) {
+        PinOptions given = pin.options();
+        Cid source = given.pinUpdate();
+        if (source == null || source.equals(pin.cid())) {
+            return Pin.of(pin.cid(), given.toBuilder().pinUpdate(null).build());
+        }
+        Pin from = own.get(source).orElseThrow(OwnPins::notPinned);
+        return Pin.of(
+                pin.cid(),
+                from.options().toBuilder()
+                        .pinUpdate(source)
+                        .userAllocations(from.allocations())
+                        .name(given.name().isEmpty() ? from.options().name() : given.name())
+                        .expireAt(given.expireAt() == null ? from.options().expireAt() : given.expireAt())
+                        .build());
+    }
+
+    @Override
+    public CompletionStage<Pin> pinPath(String path, PinOptions options) {
+        return resolved(path, cid -> pin(Pin.of(cid, options)));
+    }
+
+    @Override
+    public CompletionStage<Result> mergePath(String path, PinOptions options, PinMerge merge) {
+        return resolved(path, cid -> merge(Pin.of(cid, options), merge));
+    }
+
+    @Override
+    public CompletionStage<Pin> unpinPath(String path) {
+        return resolved(path, this::unpin);
+    }
+
+    private <T> CompletionStage<T> resolved(String path, Function<Cid, CompletionStage<T>> next) {
+        return sources.store().call(store -> store.resolve(path)).thenCompose(next);
+    }
+
+    @Override
+    public CompletionStage<Pin> unpin(Cid cid) {
+        return changes.<CompletionStage<Pin>>start(() -> {
+                    RequestChanges.require(caller, Role.OWN, "unpin");
+                    Pin shared = services.pins().stored(cid);
+                    if (shared != null && caller.role().includes(Role.MANAGE)) {
+                        return sources.pinset().get().unpin(cid);
+                    }
+                    Request ended = OwnPins.shown(
+                            changes.end(cid, () -> services.records().of(cid, caller.user())));
+                    if (ended == null) {
+                        throw OwnPins.notPinned();
+                    }
+                    return CompletableFuture.completedFuture(ended.ownForm(shared));
+                })
+                .thenCompose(pin -> pin);
+    }
+
+    @Override
+    public Optional<Pin> get(Cid cid) {
+        return caller.seesAllPins() ? sources.pinset().get().get(cid) : own.get(cid);
+    }
+
+    @Override
+    public Cursor<Pin> list(@Nullable Cid after) {
+        return caller.seesAllPins() ? sources.pinset().get().list(after) : own.find(PinQuery.ALL, after);
+    }
+
+    @Override
+    public CompletionStage<List<PeerId>> allocateBlocks(Pin pin) {
+        return changes.<CompletionStage<List<PeerId>>>start(() -> {
+                    if (!actsAsOperator(pin)) {
+                        RequestChanges.checkAllowed(caller, pin.options());
+                        Quotas quotas = services.quotas();
+                        Usage change = own.request(pin.cid()) == null ? new Usage(0, 0, 1, 1) : Usage.NONE;
+                        quotas.check(caller.user(), quotas.of(caller.user()), change);
+                    }
+                    return sources.pinset().get().allocateBlocks(pin);
+                })
+                .thenCompose(peers -> peers);
+    }
+}

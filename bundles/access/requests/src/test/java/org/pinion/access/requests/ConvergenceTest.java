@@ -1,0 +1,231 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.access.requests.SimulatedCluster.drain;
+import static org.pinion.access.requests.SimulatedCluster.now;
+import static org.pinion.access.requests.SimulatedCluster.pin;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequest;
+import org.pinion.spi.access.RequestedPins;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.consensus.Quorum;
+
+/** Records and the pin set are not atomic; whatever arrives first, a wanted pin stays and a removed one does not return. */
+class ConvergenceTest {
+    private static final Caller ALICE = Caller.user("alice", Role.OWN, "");
+    private static final Caller BOB = Caller.user("bob", Role.OWN, "");
+
+    private final SimulatedCluster cluster = new SimulatedCluster();
+    private final SimulatedCluster.Peer a = cluster.start();
+    private final SimulatedCluster.Peer b = cluster.start();
+
+    private void partition() {
+        cluster.pinLink.cut();
+        cluster.recordLink.cut();
+    }
+
+    private void heal(boolean recordsFirst) {
+        (recordsFirst ? cluster.recordLink : cluster.pinLink).heal();
+        cluster.settle();
+        (recordsFirst ? cluster.pinLink : cluster.recordLink).heal();
+        cluster.settle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void twoUsersOnTwoPeersAtOnce(boolean recordsFirst) {
+        partition();
+        now(a.as(ALICE).pin(pin(1)));
+        now(b.as(BOB).pin(pin(1, o -> o.expireAt(cluster.in(Duration.ofHours(1))))));
+        heal(recordsFirst);
+
+        assertThat(a.shared(1).expireAt()).isNull();
+        assertThat(a.shared(1)).isEqualTo(b.shared(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void oneSideEndsTheLastRequestThatItKnowsWhileTheOtherAddsOne(boolean recordsFirst) {
+        now(a.as(ALICE).pin(pin(1)));
+        partition();
+        now(a.as(ALICE).unpin(cid(1)));
+        now(b.as(BOB).pin(pin(1)));
+        cluster.settle();
+        heal(recordsFirst);
+
+        assertThat(a.has(1)).isTrue();
+        assertThat(a.as(BOB).get(cid(1))).isPresent();
+        assertThat(b.as(ALICE).get(cid(1))).isEmpty();
+        now(a.as(BOB).unpin(cid(1)));
+        assertThat(b.has(1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eachSideEndsOneOfTwoRequests(boolean recordsFirst) {
+        now(a.as(ALICE).pin(pin(1)));
+        now(a.as(BOB).pin(pin(1)));
+        partition();
+        now(a.as(ALICE).unpin(cid(1)));
+        now(b.as(BOB).unpin(cid(1)));
+        heal(recordsFirst);
+
+        assertThat(a.has(1) || b.has(1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatAnAdministratorRemovedStaysRemoved(boolean recordsFirst) {
+        now(a.as(ALICE).pin(pin(1)));
+        partition();
+        now(b.operator().unpin(cid(1)));
+        cluster.settle();
+        heal(recordsFirst);
+
+        assertThat(a.has(1) || b.has(1)).isFalse();
+        assertThat(a.as(ALICE).get(cid(1))).isEmpty();
+    }
+
+    @Test
+    void aPinStaysWhileARequestThatItListsHasNotArrived() {
+        now(a.as(ALICE).pin(pin(1)));
+        cluster.recordLink.cut();
+        now(b.as(BOB).pin(pin(1)));
+        now(b.as(BOB).pin(pin(2)));
+
+        now(a.as(ALICE).unpin(cid(1)));
+        cluster.settle();
+
+        assertThat(a.has(1) && a.has(2)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRequestThatArrivesJustBeforeTheUnpinOfTheLastOneKeepsThePin(boolean raft) {
+        if (raft) {
+            cluster.peers.forEach(peer -> peer.services.put(Quorum.class, CompletableFuture::new));
+        }
+        now(a.as(ALICE).pin(pin(1)));
+        a.beforePinWrite = () -> now(b.as(BOB).pin(pin(1)));
+
+        now(a.as(ALICE).unpin(cid(1)));
+        assertThat(a.has(1)).isFalse();
+        if (raft) {
+            a.stopBundle();
+        }
+        cluster.settle();
+
+        assertThat(b.has(1)).isTrue();
+        assertThat(b.as(BOB).get(cid(1))).isPresent();
+    }
+
+    @Test
+    void aCrashBetweenRequestAndPinIsCompletedAtTheRestart() {
+        a.beforePinWrite = () -> {
+            throw new AssertionError("crash");
+        };
+        assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(1)))).hasMessageContaining("crash");
+        a.stopBundle();
+        cluster.settle();
+        assertThat(b.has(1)).isFalse();
+
+        a.startBundle();
+        cluster.settle();
+        assertThat(b.has(1)).isTrue();
+    }
+
+    @Test
+    void aCrashBetweenTheEndOfTheLastRequestAndTheUnpinIsCompletedByAnotherPeer() {
+        now(a.as(ALICE).pin(pin(1)));
+        a.beforePinWrite = () -> {
+            throw new AssertionError("crash");
+        };
+        assertThatThrownBy(() -> now(a.as(ALICE).unpin(cid(1)))).hasMessageContaining("crash");
+        a.stopBundle();
+        cluster.settle();
+
+        assertThat(b.has(1)).isFalse();
+    }
+
+    @Test
+    void anUnpinByAGoPeerEndsAllRequests() {
+        now(a.as(ALICE).pin(pin(1)));
+        now(a.as(BOB).pin(pin(1)));
+
+        now(b.logUnpin(pin(1)));
+        cluster.settle();
+
+        assertThat(a.has(1)).isFalse();
+        assertThat(a.usage("alice").plus(b.usage("bob"))).isEqualTo(Usage.NONE);
+    }
+
+    @Test
+    void aPinByAGoPeerGetsTheUsersTermsBackAndOutlivesThem() {
+        Instant inAnHour = cluster.in(Duration.ofHours(1));
+        now(a.as(ALICE).pin(pin(1)));
+
+        now(b.logPin(pin(1, o -> o.replication(-1, -1).expireAt(inAnHour))));
+        cluster.settle();
+        assertThat(a.shared(1).expireAt()).isNull();
+
+        now(a.as(ALICE).unpin(cid(1)));
+        assertThat(a.shared(1).expireAt()).isEqualTo(inAnHour);
+    }
+
+    private void restore(Pin saved) {
+        now(a.logPin(a.services.part(RequestedPins.class).get().restored(saved, null)));
+        cluster.settle();
+    }
+
+    @Test
+    void restoringWhatAnAdministratorRemovedBringsTheRequestsBack() {
+        PinRequest hers = now(a.requests().create(ALICE, pin(1, o -> o.name("hers"))));
+        Pin saved = a.state.get(cid(1)).orElseThrow();
+        for (int round = 0; round < 2; round++) {
+            now(a.operator().unpin(cid(1)));
+            cluster.settle();
+            restore(saved);
+            assertThat(drain(b.requests().list(ALICE, null)))
+                    .extracting(PinRequest::id)
+                    .containsExactly(hers.id());
+        }
+        now(b.as(ALICE).unpin(cid(1)));
+        assertThat(a.has(1)).isFalse();
+    }
+
+    @Test
+    void restoringWhatItsUserRemovedMakesAnOperatorsPin() {
+        now(a.as(ALICE).pin(pin(1, o -> o.name("hers"))));
+        Pin saved = a.state.get(cid(1)).orElseThrow();
+        now(a.as(ALICE).unpin(cid(1)));
+
+        restore(saved);
+
+        assertThat(b.shared(1).name()).isEqualTo("hers");
+        assertThat(b.shared(1).metadata()).isEmpty();
+        assertThat(b.as(ALICE).get(cid(1))).isEmpty();
+    }
+}
