@@ -52,6 +52,7 @@ public final class Bench {
             "lists",
             "import",
             "tokens",
+            "users",
             "gc",
             "healing",
             "relay",
@@ -126,6 +127,7 @@ public final class Bench {
             case "search" -> new SearchBench(folder.resolve("search"), table).run();
             case "lists" -> new ListBench(folder.resolve("lists"), table).run();
             case "import" -> new ImportBench(folder.resolve("import"), table).run();
+            case "users" -> new UsersBench(folder.resolve("users"), table).run();
             case "tokens" -> new TokenBench(folder.resolve("tokens"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();

@@ -37,7 +37,6 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.unixfs.FileImporter;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.spi.datastore.DatastoreFactory;
@@ -103,7 +102,7 @@ final class GcBench {
             store.compact(Space.BLOCKS);
         }
         Bench.awaitQuiet(peer.start());
-        double idleHeap = liveHeapMegabytes(peer);
+        double idleHeap = ProcessUse.liveHeapMegabytes(peer.pid(), folder);
 
         measure(peer, "gc of nothing, " + blocks + " blocks, " + leaves + " leaves", () -> collect(0));
         measure(peer, "    again, with nothing unpinned since", () -> collect(0));
@@ -118,10 +117,10 @@ final class GcBench {
 
         // Each sample is a full GC of the JVM, so the heap gets a collection of its own. The first sample has the marks
         // of block/rm, in case that collection ends before the next.
-        double heap = liveHeapMegabytes(peer);
+        double heap = ProcessUse.liveHeapMegabytes(peer.pid(), folder);
         CompletableFuture<Double> collection = Bench.inThread(() -> collect(single.blocks() - REMOVED_BLOCKS));
         while (!collection.isDone()) {
-            heap = Math.max(heap, liveHeapMegabytes(peer));
+            heap = Math.max(heap, ProcessUse.liveHeapMegabytes(peer.pid(), folder));
         }
         collection.join();
         table.row("    live heap, idle", "MB", idleHeap);
@@ -180,12 +179,5 @@ final class GcBench {
                 .filter(line -> line.startsWith("write_bytes:"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
                 .sum();
-    }
-
-    private double liveHeapMegabytes(TestPeer peer) {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        String histogram = ForeignProcess.run(folder, Map.of(), List.of(jcmd, "" + peer.pid(), "GC.class_histogram"))
-                .strip();
-        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / 1e6;
     }
 }

@@ -16,7 +16,10 @@ package org.pinion.itests.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.pinion.itests.testkit.ForeignProcess;
 
 /** Memory and processor time of a process; the memory as Linux counts it. */
 final class ProcessUse {
@@ -54,5 +57,13 @@ final class ProcessUse {
                 .mapToDouble(kilobytes -> Long.parseLong(kilobytes) / KILOBYTES_PER_MEGABYTE)
                 .findFirst()
                 .orElseThrow(() -> new IOException("no " + field + " for process " + pid));
+    }
+
+    /** The live objects of a Java process, after a full garbage collection; {@code folder} is for the output of jcmd. */
+    static double liveHeapMegabytes(long pid, Path folder) {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        String histogram = ForeignProcess.run(folder, Map.of(), List.of(jcmd, "" + pid, "GC.class_histogram"))
+                .strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / 1e6;
     }
 }
