@@ -52,7 +52,7 @@ record Token(
      *
      * @param role its role
      * @param allPins whether it reads everybody's pins, whatever its role
-     * @param publish the name of the cluster that it may publish, whatever its role; empty for none
+     * @param publish the name of the cluster that it may publish; empty for none
      */
     record Grant(Role role, boolean allPins, String publish) {
         /** Whether a caller may already do everything that this grant permits. */

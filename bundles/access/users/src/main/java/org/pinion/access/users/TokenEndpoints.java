@@ -51,9 +51,8 @@ import org.pinion.spi.flow.Cursor;
  */
 final class TokenEndpoints {
     private static final String EXPIRE_IN = "expire-in";
-    private static final String NAME_RULE =
-            "1 to 64 letters, digits and the characters . _ -, and begin with a letter or digit";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final Pattern PUBLISHED_NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final int MAX_NAMED_MATCHES = 5;
     private static final ApiSchema ROLE =
             ApiSchema.choice(Arrays.stream(Role.values()).map(Role::text).toArray(String[]::new));
@@ -151,17 +150,18 @@ final class TokenEndpoints {
     private CompletionStage<Map<String, Object>> create(EndpointCall call) {
         UserEndpoints.requireKnownCaller(call);
         Account account = UserEndpoints.require(store, call.text("user"));
-        String name = checkName("a token's name", call.text("name"));
+        String name = call.text("name");
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "a token's name must have 1 to 64 letters, digits and the characters . _ -,"
+                            + " and begin with a letter or digit");
+        }
         call.exchange().auditTarget(account.user() + "/" + name + " (" + call.text("role") + ")");
         if (TokenText.isId(name)) {
             throw new IllegalArgumentException(
                     "the name " + name + " looks like the ID of a token; choose another one");
         }
-        String publish = call.text("publish");
-        Token.Grant grant = new Token.Grant(
-                Role.parse(call.text("role")),
-                call.flag("all-pins"),
-                publish.isEmpty() ? "" : checkName("the name to publish", publish));
+        Token.Grant grant = grant(call);
         Instant now = clock.instant();
         Instant expires = expiry(call.text(EXPIRE_IN), now);
         if (store.tokens(account).stream().anyMatch(other -> other.name().equals(name) && store.isActive(other, now))) {
@@ -185,11 +185,17 @@ final class TokenEndpoints {
         return store.add(token).thenApply(done -> created);
     }
 
-    private static String checkName(String what, String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(what + " must have " + NAME_RULE);
+    private static Token.Grant grant(EndpointCall call) {
+        Role role = Role.parse(call.text("role"));
+        String publish = call.text("publish");
+        if (!publish.isEmpty() && !PUBLISHED_NAME.matcher(publish).matches()) {
+            throw new IllegalArgumentException(
+                    "publish must be a name of 1 to 63 lower-case letters, digits and dashes, such as blog");
         }
-        return name;
+        if (!publish.isEmpty() && !role.includes(Role.ADD)) {
+            throw new IllegalArgumentException("a token with the role read cannot publish; give it the role add");
+        }
+        return new Token.Grant(role, call.flag("all-pins"), publish);
     }
 
     private static @Nullable Instant expiry(String expireIn, Instant now) {
@@ -265,7 +271,8 @@ final class TokenEndpoints {
         String name = call.text("name");
         if (!NAME.matcher(name).matches()) {
             call.exchange().auditTarget("");
-            throw new IllegalArgumentException("give the token's name or ID from \"tokens ls\", not the token itself");
+            throw new IllegalArgumentException(
+                    "give the token's name or ID from \"tokens ls\"; the ID is also the part of a token between its underscores");
         }
         Instant now = clock.instant();
         List<Token> named = visibleTokens(caller, call.text("user"))

@@ -300,6 +300,10 @@ final class TokensTest {
                 .hasMessageContaining("a token's name must have");
         assertThatThrownBy(() -> peer.createToken("alice", "add", "x", "expire-in=-1h"))
                 .hasMessageContaining("at least 1s");
+        assertThatThrownBy(() -> peer.createToken("alice", "add", "x", "publish=My Blog"))
+                .hasMessageContaining("lower-case");
+        assertThatThrownBy(() -> peer.createToken("alice", "read", "x", "publish=blog"))
+                .hasMessageContaining("role add");
         assertThatThrownBy(() -> peer.call(SHELL, "TokenRevoke", "name=" + token))
                 .hasMessageNotContaining(token);
     }
