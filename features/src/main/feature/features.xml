@@ -362,6 +362,7 @@
     <bundle start-level="78">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
   </feature>
   <feature name="pinion-names-resolver" description="Resolution of IPNS names and DNSLink" version="${project.version}">
+    <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-jackson</feature>
     <feature>pinion-dnsjava</feature>
