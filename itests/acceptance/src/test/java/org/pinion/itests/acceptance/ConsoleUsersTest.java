@@ -1,0 +1,230 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.NodePackages;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** The console for users, in a real browser on a page over plain HTTP, with npm's oidc-provider as the issuer. */
+@Extended
+class ConsoleUsersTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String CID = "bafkqaatine";
+
+    @TempDir
+    static Path folder;
+
+    private static TestPeer peer;
+    private static Browser browser;
+    private static TokenClient admin;
+
+    /** The first administrator is made in the console of the open API. */
+    @BeforeAll
+    static void startPeerAndBrowser() {
+        assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
+        peer = new TestPeer("peer", folder.resolve("peer"))
+                .init(TestCluster.SECRET, json -> {})
+                .start();
+        browser = new Browser(
+                folder,
+                "--host-resolver-rules=MAP *.test 127.0.0.1, MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+        browser.open(peer.apiPort(), "users");
+        addUser("root");
+        browser.control("New token for root").click();
+        browser.awaitText("dialog .note", "switches authentication on");
+        admin = finishToken("console");
+    }
+
+    @AfterAll
+    static void endBoth() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (peer != null) {
+            peer.close();
+        }
+    }
+
+    private static String origin() {
+        return "http://console.test:" + peer.apiPort();
+    }
+
+    private static void addUser(String name) {
+        browser.control("Add a user").click();
+        browser.find("dialog [name=name]").sendKeys(name, Keys.ENTER);
+    }
+
+    private static TokenClient finishToken(String name) {
+        browser.find("dialog [name=name]").sendKeys(name, Keys.ENTER);
+        String token = String.valueOf(browser.find("[name=new-token]").getDomProperty("value"));
+        browser.control("Done").click();
+        return new TokenClient(token);
+    }
+
+    private static void openSignedOut(String view) {
+        browser.open(origin(), view);
+        browser.run("sessionStorage.clear()");
+        browser.driver().navigate().refresh();
+        browser.awaitText("dialog h1", "Sign in");
+    }
+
+    private static void signIn(TokenClient client, String view) {
+        openSignedOut(view);
+        browser.control("Use a token").click();
+        browser.find("[name=token]").sendKeys(client.token(), Keys.ENTER);
+    }
+
+    private static List<String> shown(String css) {
+        return ((List<?>) browser.run(
+                        "return [...document.querySelectorAll(arguments[0])].filter((one) => one.checkVisibility()).map((one) => one.textContent)",
+                        css))
+                .stream().map(String::valueOf).toList();
+    }
+
+    @Test
+    void anAdministratorAddsAUserSetsAQuotaAndRevokesTheirToken() throws Exception {
+        signIn(admin, "users");
+        browser.awaitText(".signed-in", "root admin");
+        addUser("Not A Name");
+        browser.awaitText("dialog .wrong", "lower-case letters");
+        browser.control("Cancel").click();
+        addUser("carol");
+        browser.control("New token for carol").click();
+        TokenClient carol = finishToken("phone");
+        carol.require(peer, "POST", "/pins/" + CID);
+        browser.control("Quota of carol").click();
+        browser.find("[name=pins]").sendKeys("4", Keys.ENTER);
+        browser.awaitText("[aria-label=Users]", "1 of 4");
+        ConsoleLayout.assertFits(browser, "users");
+
+        browser.find("[aria-label='Find a user']").sendKeys("carol");
+        browser.control("Revoke").click();
+        browser.find("dialog .danger").click();
+
+        carol.awaitAnswer(peer, "has been revoked", LIMIT);
+        signIn(carol, "pins");
+        browser.awaitText(".wrong", "has been revoked");
+    }
+
+    @Test
+    void aUserSeesOnlyTheirOwnAndNothingIsRefused() throws Exception {
+        admin.require(peer, "POST", "/users/alice");
+        admin.require(peer, "POST", "/pins/bafkqaaa?name=not-hers");
+        TokenClient viewer = admin.create(peer, "alice", "read", "viewer");
+        signIn(admin.create(peer, "alice", "own", "laptop"), "overview");
+        browser.awaitText("main", "Nothing is pinned yet");
+        browser.complaints();
+        assertThat(shown("nav a")).containsExactly("Pins", "Activity", "Account");
+
+        browser.control("Add").click();
+        browser.driver()
+                .findElement(By.cssSelector("input[aria-label=Files]"))
+                .sendKeys(Files.writeString(folder.resolve("hers.txt"), "her own words")
+                        .toString());
+        browser.find("dialog footer .primary").click();
+        browser.control("See where it is pinned").click();
+        browser.awaitText("main", "her own words");
+        browser.awaitText("h1", "hers.txt");
+        browser.show("activity");
+        browser.awaitText("main", "hers.txt");
+        browser.show("account");
+        browser.awaitText("[aria-label=Tokens]", "laptop (in use here)");
+        browser.awaitText("[aria-label=Usage] [data-title=Pins]", "1");
+        ConsoleLayout.assertFits(browser, "account");
+        assertThat(browser.complaints()).isEmpty();
+
+        signIn(viewer, "pins");
+        browser.awaitText("table.pins", "hers.txt");
+        assertThat(shown("main").get(0)).doesNotContain("not-hers");
+        browser.complaints();
+        browser.control("hers.txt").click();
+        browser.awaitText("main", "her own words");
+        assertThat(shown("button")).contains("Share").doesNotContain("Add", "Change", "Unpin");
+        assertThat(browser.complaints()).isEmpty();
+
+        admin.require(peer, "DELETE", "/users/alice");
+        browser.awaitText("dialog h1", "Your session has ended");
+    }
+
+    @Test
+    void signsInWithAnIssuerRefreshesItsTokenAndFollowsItsNewKey() throws Exception {
+        Path home = folder.resolve("issuer");
+        NodePackages.installOrSkip("the sign-in with OpenID Connect", home, "oidc-provider@9.16.1");
+        try (InputStream script = ConsoleUsersTest.class.getResourceAsStream("/clients/issuer.mjs")) {
+            Files.copy(Objects.requireNonNull(script), home.resolve("issuer.mjs"));
+        }
+        int port = TestPeer.freePort();
+        String signIn = "Sign in with localhost:" + port;
+        try (ForeignProcess issuer = startIssuer(home, port)) {
+            String section = """
+                    {"issuer": "http://localhost:%d", "audience": "pinion", "client_id": "console", "client_secret": "a secret+",
+                     "role_claim": "realm_access.roles", "roles": {"own": ["staff"]}}""".formatted(port).replace("\n", "");
+            peer.service("shell", "-c", "cluster:config-set access.oidc '" + section + "'")
+                    .expectSuccess();
+            Await.until(
+                    "the issuer is offered",
+                    LIMIT,
+                    () -> peer.get("/oidc").status() == 200 ? "" : "not yet",
+                    peer::log);
+
+            openSignedOut("account");
+            browser.control(signIn).click();
+            browser.control("ada").click();
+            browser.awaitText("main", "You are signed in as oidc:ada with the role own");
+            assertThat(browser.driver().getCurrentUrl()).isEqualTo(origin() + "/ui#/account");
+            assertThat(browser.run("return isSecureContext")).isEqualTo(false);
+            issuer.awaitLine("granted refresh_token", LIMIT);
+            browser.show("pins");
+            browser.awaitText("main", "Nothing is pinned yet");
+            assertThat(shown("dialog")).isEmpty();
+            openSignedOut("pins");
+        }
+        try (ForeignProcess restarted = startIssuer(home, port)) {
+            browser.control(signIn).click();
+            browser.control("guest").click();
+            // Only a token whose signature is valid gets as far as the role.
+            browser.awaitText(".wrong", "gives oidc:guest no role");
+            assertThat(restarted.log()).contains("granted authorization_code");
+        }
+        browser.driver().get(origin() + "/ui?code=theirs&state=theirs");
+        browser.awaitText(".wrong", "not begun in this tab");
+    }
+
+    private static ForeignProcess startIssuer(Path home, int port) throws IOException {
+        ForeignProcess issuer = ForeignProcess.start(
+                home, Map.of(), List.of("node", "issuer.mjs", Integer.toString(port), origin() + "/ui"));
+        issuer.awaitLine("listening", LIMIT);
+        return issuer;
+    }
+}

@@ -1,0 +1,69 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Calls the REST API with a bearer token; with an empty one, without credentials. */
+record TokenClient(String token) {
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    Rest.Answer send(TestPeer peer, String method, String path) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.apiPort() + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(Duration.ofSeconds(60));
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        HttpResponse<String> response = CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return new Rest.Answer(response.statusCode(), response.body());
+    }
+
+    /** Sends a request that must succeed, and returns the body. */
+    String require(TestPeer peer, String method, String path) throws IOException, InterruptedException {
+        Rest.Answer answer = send(peer, method, path);
+        if (answer.status() >= 300) {
+            throw new AssertionError(method + " " + path + ": " + answer);
+        }
+        return answer.body();
+    }
+
+    /** Creates a token, and returns its client. */
+    TokenClient create(TestPeer peer, String user, String role, String name) throws IOException, InterruptedException {
+        String body = require(peer, "POST", "/tokens?user=" + user + "&role=" + role + "&name=" + name);
+        return new TokenClient(new ObjectMapper().readTree(body).path("token").asText());
+    }
+
+    /** Waits until the peer answers {@code GET /whoami} with a text, such as the user's name or the reason of a refusal. */
+    void awaitAnswer(TestPeer peer, String text, Duration limit) {
+        Await.until(
+                peer.name() + " answers with " + text,
+                limit,
+                () -> {
+                    Rest.Answer answer = send(peer, "GET", "/whoami");
+                    return answer.body().contains(text) ? "" : answer.toString();
+                },
+                peer::log);
+    }
+}
