@@ -16,11 +16,15 @@ package org.pinion.config;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.config.check.UnauthenticatedListeners.Finding;
 import org.pinion.config.live.RunningConfig;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
@@ -35,6 +39,9 @@ public final class ListenerProblems implements ProblemSource {
     private final LiveConfig config;
     private final LastingProblem problem;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    volatile @Nullable ApiAuthentication authentication;
+
     /** Creates a source that reports on the given running configuration. */
     @Activate
     public ListenerProblems(@Reference LiveConfig config, @Reference Executors executors) {
@@ -44,7 +51,9 @@ public final class ListenerProblems implements ProblemSource {
 
     @Override
     public List<Problem> problems() {
-        List<Finding> open = config instanceof RunningConfig running ? running.unauthenticated() : List.of();
+        ApiAuthentication state = authentication;
+        boolean hasUsers = state != null && state.isInUse();
+        List<Finding> open = config instanceof RunningConfig running ? running.unauthenticated(hasUsers) : List.of();
         // Pings carry 512 characters of a problem's text, so the remedy for each section is left to config check.
         return problem.look(
                 open.isEmpty()

@@ -42,6 +42,12 @@ public final class ProblemCodes {
     /** Members of a CRDT cluster that accept writes do not all trust each other. */
     public static final String TRUST_MISSING = "trust-missing";
 
+    /** The cluster has users, and a trusted member does not enforce their roles. */
+    public static final String ROLES_NOT_ENFORCED = "roles-not-enforced";
+
+    /** A follower is a member, and every peer with the cluster secret is trusted. */
+    public static final String FOLLOWERS_TRUSTED = "followers-trusted";
+
     /** Two processes use the same peer id. */
     public static final String IDENTITY_DUPLICATED = "identity-duplicated";
 

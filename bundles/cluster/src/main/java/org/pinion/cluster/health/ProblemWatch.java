@@ -96,7 +96,7 @@ final class ProblemWatch {
         lane = executors.lane("cluster.problems", MAX_QUEUED);
         trust = new TrustCheck(peer, lane);
         duplicates = new DuplicateIdentities(peer, lane);
-        checks = List.of(new ForeignPeers(peer), trust, duplicates);
+        checks = List.of(new ForeignPeers(peer), trust, duplicates, new AccessBypassCheck(peer));
     }
 
     void start() {

@@ -173,7 +173,7 @@ final class TrustCheck implements ProblemSource {
                 + " consensus.crdt.trusted_peers on every peer, and set cluster.follower_mode on the others";
     }
 
-    private static String names(List<PeerId> peers) {
+    static String names(List<PeerId> peers) {
         String named = peers.stream().limit(MAX_NAMED).map(PeerId::toString).collect(Collectors.joining(", "));
         return peers.size() > MAX_NAMED ? named + " and " + (peers.size() - MAX_NAMED) + " more" : named;
     }

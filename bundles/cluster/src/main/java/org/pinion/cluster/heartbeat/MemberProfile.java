@@ -24,8 +24,9 @@ import org.pinion.spi.config.ClusterSettings;
  * @param role whether the peer writes to the pin set
  * @param repins whether the peer reallocates the pins of failed peers
  * @param controls whether the peer runs a replica controller and is no follower; announced under any consensus
+ * @param authenticates whether the peer's APIs enforce users and roles; announced under any consensus
  */
-public record MemberProfile(String cluster, Role role, boolean repins, boolean controls) {
+public record MemberProfile(String cluster, Role role, boolean repins, boolean controls, boolean authenticates) {
     public static final MemberProfile UNKNOWN = new MemberProfile("", Role.UNKNOWN, false);
 
     static final String RAFT = "raft";
@@ -34,6 +35,15 @@ public record MemberProfile(String cluster, Role role, boolean repins, boolean c
     /** The profile of a peer without a replica controller. */
     public MemberProfile(String cluster, Role role, boolean repins) {
         this(cluster, role, repins, false);
+    }
+
+    /** The profile of a peer that has no users. */
+    public MemberProfile(String cluster, Role role, boolean repins, boolean controls) {
+        this(cluster, role, repins, controls, false);
+    }
+
+    public MemberProfile withAuthentication(boolean inUse) {
+        return new MemberProfile(cluster, role, repins, controls, inUse);
     }
 
     /** Whether a peer changes the pin set. */

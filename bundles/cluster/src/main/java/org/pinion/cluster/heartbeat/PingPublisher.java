@@ -22,6 +22,7 @@ import org.pinion.cluster.common.IntervalTimer;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemSources;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.datastore.Datastore;
@@ -46,6 +47,7 @@ final class PingPublisher {
     private final Part<IpfsConnector> ipfs;
     private final Part<Datastore> datastore;
     private final Part<ReplicaController> controller;
+    private final Part<ApiAuthentication> authentication;
     private final Lane lane;
     private final IntervalTimer timer;
     private final MetricPublisher metrics;
@@ -66,6 +68,7 @@ final class PingPublisher {
         ipfs = peer.part(IpfsConnector.class);
         datastore = peer.part(Datastore.class);
         controller = peer.part(ReplicaController.class);
+        authentication = peer.part(ApiAuthentication.class);
         this.metrics = metrics;
         this.informers = informers;
         this.node = node;
@@ -157,9 +160,11 @@ final class PingPublisher {
 
     private MemberProfile profile() {
         ClusterConfig config = this.config.now();
+        ApiAuthentication authentication = this.authentication.now();
         return config == null
                 ? MemberProfile.UNKNOWN
-                : MemberProfile.of(boundary.ownCluster(), config.settings(), announcedController);
+                : MemberProfile.of(boundary.ownCluster(), config.settings(), announcedController)
+                        .withAuthentication(authentication != null && authentication.isInUse());
     }
 
     private String peername() {

@@ -64,6 +64,7 @@ public record PingValue(
     private static final String ROLE = "role";
     private static final String REPINNING = "repinning";
     private static final String CONTROLLER = "controller";
+    private static final String AUTHENTICATION = "authentication";
     private static final String ON = "on";
 
     /** The value of a peer that has announced nothing. */
@@ -155,6 +156,9 @@ public record PingValue(
         if (profile.controls()) {
             text(comma(out).append('"').append(CONTROLLER).append("\":"), ON);
         }
+        if (profile.authenticates()) {
+            text(comma(out).append('"').append(AUTHENTICATION).append("\":"), ON);
+        }
         return out.append('}').toString();
     }
 
@@ -243,6 +247,7 @@ public record PingValue(
             MemberProfile.Role role = MemberProfile.Role.UNKNOWN;
             boolean repins = false;
             boolean controls = false;
+            boolean authenticates = false;
             expect('{');
             while (!accept('}')) {
                 String key = text();
@@ -259,6 +264,7 @@ public record PingValue(
                     case ROLE -> role = MemberProfile.Role.of(values.get(0));
                     case REPINNING -> repins = values.get(0).equals(ON);
                     case CONTROLLER -> controls = values.get(0).equals(ON);
+                    case AUTHENTICATION -> authenticates = values.get(0).equals(ON);
                     default -> {
                         // A later release may add keys.
                     }
@@ -272,7 +278,7 @@ public record PingValue(
                     problems,
                     since,
                     reachability,
-                    new MemberProfile(cluster, role, repins, controls));
+                    new MemberProfile(cluster, role, repins, controls, authenticates));
         }
 
         private List<String> values() {

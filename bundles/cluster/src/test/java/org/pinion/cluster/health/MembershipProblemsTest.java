@@ -35,6 +35,7 @@ import org.pinion.cluster.pinning.PinsetService;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.NamedCluster.Affiliation;
 import org.pinion.spi.rpc.RpcException;
@@ -99,7 +100,7 @@ class MembershipProblemsTest {
         join(peer(2), Pings.FOLLOWER);
         join(peer(3), MemberProfile.UNKNOWN);
         join(peer(4), Pings.WRITER);
-        fakes.consensus.distrusted.addAll(List.of(peer(2), peer(3), peer(4)));
+        fakes.consensus.distrusted.addAll(List.of(peer(2), peer(3), peer(4), AccessBypassCheck.STRANGER));
         watch.start();
         assertThat(problems())
                 .singleElement()
@@ -130,6 +131,66 @@ class MembershipProblemsTest {
         fakes.executors.advance(Duration.ofMinutes(5));
         assertThat(problems()).isEmpty();
         assertThat(fakes.rpc.calls).hasSize(2);
+    }
+
+    @Test
+    void aFollowerIsNamedWhileEveryPeerIsTrusted() {
+        Pings.underCrdt(fakes);
+        join(peer(2), Pings.FOLLOWER);
+        join(peer(3), Pings.WRITER);
+        watch.start();
+        assertThat(problems())
+                .singleElement()
+                .asString()
+                .startsWith("followers-trusted: ")
+                .contains(peer(2).toString())
+                .doesNotContain(peer(3).toString());
+
+        fakes.consensus.distrusted.add(AccessBypassCheck.STRANGER);
+        assertThat(problems()).as("a list may name a follower on purpose").isEmpty();
+    }
+
+    @Test
+    void trustedMembersThatEnforceNoRolesAreNamedOnceTheClusterHasUsers() {
+        Pings.underCrdt(fakes);
+        Map<PeerId, MemberProfile> members = Map.of(
+                peer(2), MemberProfile.UNKNOWN,
+                peer(3), Pings.WRITER,
+                peer(4), Pings.WRITER.withAuthentication(true),
+                peer(5), MemberProfile.UNKNOWN);
+        fakes.consensus.distrusted.add(peer(5));
+        members.forEach(this::join);
+        watch.start();
+        assertThat(problems()).isEmpty();
+
+        fakes.services.put(ApiAuthentication.class, new InUse());
+        assertThat(problems()).as("before the next ping").isEmpty();
+        for (int i = 0; i < 60; i++) {
+            members.forEach(this::join);
+            fakes.executors.advance(Duration.ofSeconds(1));
+        }
+
+        assertThat(problems())
+                .singleElement()
+                .asString()
+                .startsWith("roles-not-enforced: ")
+                .contains(peer(2).toString(), peer(3).toString())
+                .doesNotContain("more");
+    }
+
+    private static final class InUse implements ApiAuthentication {
+        @Override
+        public boolean isInUse() {
+            return true;
+        }
+
+        @Override
+        public void refresh() {}
+
+        @Override
+        public String internalToken() {
+            return "";
+        }
     }
 
     @Test

@@ -13,26 +13,30 @@
  */
 package org.pinion.config.check;
 
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pinion.config.file.PeerPaths;
 import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.http.AccessSettings;
+import org.pinion.spi.http.AccessSettings.Authentication;
 
 /**
  * Finds listeners that accept writes without authentication although the operator probably does not want that: those that
- * are not on loopback, and those beside an API that requires a password. Unix sockets are protected by their file
- * permissions. Pure.
+ * are not on loopback, and those beside an API that requires authentication. Unix sockets are protected by their file
+ * permissions. Any thread.
  */
 public final class UnauthenticatedListeners {
     private static final String CREDENTIALS = "basic_auth_credentials";
-    private static final Set<String> WITH_CREDENTIALS = Set.of("api.restapi", "api.pinsvcapi");
-    private static final Set<String> WITHOUT_CREDENTIALS = Set.of("api.ipfsproxy", "api.kuborpc");
+    private static final Set<String> WRITABLE = Set.of("api.restapi", "api.pinsvcapi", "api.ipfsproxy", "api.kuborpc");
     private static final List<String> ADDRESS_PROPERTIES = List.of(
             "http.listen.multiaddress",
             "legacy.http.listen.multiaddress",
@@ -58,18 +62,26 @@ public final class UnauthenticatedListeners {
         }
     }
 
-    /** Returns the findings for a configuration without faults, in the order of its sections. */
+    /** Returns the findings for a configuration without faults, in the order of its sections. Reads the peer's folder. */
     public static List<Finding> of(LoadedConfig loaded, ComponentSelection selection) {
+        return of(loaded, selection, Files.exists(PeerPaths.own(loaded.folder()).resolve(ApiAuthentication.FILE)));
+    }
+
+    /**
+     * The same without reading the folder.
+     *
+     * @param hasUsers whether an authenticator has been in use on this peer
+     */
+    public static List<Finding> of(LoadedConfig loaded, ComponentSelection selection, boolean hasUsers) {
+        boolean inUse = hasUsers || loaded.has("access.oidc");
         List<ActiveSection> writable = selection.active().values().stream()
-                .filter(section ->
-                        WITH_CREDENTIALS.contains(section.label()) || WITHOUT_CREDENTIALS.contains(section.label()))
+                .filter(section -> WRITABLE.contains(section.label()))
                 .toList();
-        boolean besideProtected = writable.stream().anyMatch(UnauthenticatedListeners::isProtected);
+        boolean besideProtected = inUse || writable.stream().anyMatch(section -> isProtected(section, false));
         List<Finding> findings = new ArrayList<>();
         for (ActiveSection section : writable) {
-            if (!isProtected(section)) {
-                findings.add(new Finding(
-                        section.label(), open(addresses(section), besideProtected), remedy(section, besideProtected)));
+            if (!isProtected(section, inUse)) {
+                findings.add(new Finding(section.label(), open(addresses(section), besideProtected), remedy(section)));
             }
         }
         if (trustsAnyHost(loaded, selection)) {
@@ -83,8 +95,15 @@ public final class UnauthenticatedListeners {
                 .toList();
     }
 
-    private static boolean isProtected(ActiveSection section) {
-        return section.secrets().containsKey(CREDENTIALS);
+    private static boolean isProtected(ActiveSection section, boolean inUse) {
+        Authentication mode = mode(section);
+        return section.secrets().containsKey(CREDENTIALS)
+                || mode == Authentication.REQUIRED
+                || (mode == Authentication.AUTO && inUse);
+    }
+
+    private static Authentication mode(ActiveSection section) {
+        return AccessSettings.of(section.properties()).authentication();
     }
 
     /** Without a secret any host can connect, and Raft or a wildcard in {@code trusted_peers} then lets it write. */
@@ -115,10 +134,10 @@ public final class UnauthenticatedListeners {
                 .toList();
     }
 
-    private static String remedy(ActiveSection section, boolean besideProtected) {
-        String move = besideProtected
-                ? "another API requires a password, so use a /unix address or remove the section"
-                : "listen on 127.0.0.1 or a /unix address, or remove the section";
-        return WITH_CREDENTIALS.contains(section.label()) ? "set " + section.label() + "." + CREDENTIALS : move;
+    private static String remedy(ActiveSection section) {
+        String first = mode(section) == Authentication.NONE
+                ? "set " + section.label() + ".authentication to \"auto\""
+                : "create a token";
+        return first + ", use a /unix address, or set " + section.label() + "." + CREDENTIALS;
     }
 }

@@ -103,7 +103,13 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         unauthenticated().forEach(log::unauthenticated);
     }
 
-    /** The listeners that accept writes without authentication now; never blocks. */
+    /** As {@link #unauthenticated()} for a caller that knows whether an authenticator has been in use; never blocks. */
+    public List<Finding> unauthenticated(boolean hasUsers) {
+        ConfigRevision now = running;
+        return UnauthenticatedListeners.of(now.loaded(), now.selection(), hasUsers);
+    }
+
+    /** The listeners that accept writes without authentication now. */
     public List<Finding> unauthenticated() {
         ConfigRevision now = running;
         return UnauthenticatedListeners.of(now.loaded(), now.selection());

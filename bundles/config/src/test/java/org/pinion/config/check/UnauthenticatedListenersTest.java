@@ -15,6 +15,8 @@ package org.pinion.config.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.config.PeerDir;
 import org.pinion.config.load.DaemonFlags;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ConfigFiles.Reading;
 
 class UnauthenticatedListenersTest {
@@ -76,6 +79,27 @@ class UnauthenticatedListenersTest {
                 .set("api/pinsvcapi/basic_auth_credentials", USERS)
                 .set("api/ipfsproxy/listen_multiaddress", "\"/unix/run/proxy\"");
         assertThat(warnings(peer)).isEmpty();
+    }
+
+    @Test
+    void usersProtectEveryListenerThatIsNotSetToNone() throws IOException {
+        PeerDir peer = peer("crdt").set("api/restapi/http_listen_multiaddress", "\"/ip4/0.0.0.0/tcp/1\"");
+        assertThat(warnings(peer)).singleElement().asString().contains("create a token");
+
+        Files.writeString(Files.createDirectories(dir.resolve("pinion")).resolve(ApiAuthentication.FILE), "tokens\n");
+        assertThat(warnings(peer)).isEmpty();
+
+        assertThat(warnings(peer.set("api/ipfsproxy/authentication", "\"none\"")))
+                .singleElement()
+                .asString()
+                .contains("set api.ipfsproxy.authentication to \"auto\"");
+    }
+
+    @Test
+    void requiredAuthenticationCountsLikeAPassword() {
+        assertThat(warnings(peer("crdt").set("api/restapi/authentication", "\"required\"")))
+                .hasSize(2)
+                .noneMatch(line -> line.contains("api.restapi"));
     }
 
     @Test

@@ -18,6 +18,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The state of authentication on this peer's APIs, provided by the HTTP server. Any thread. */
 @ProviderType
 public interface ApiAuthentication {
+    /** The file in {@link org.pinion.spi.config.PeerFolder#own} that lists the authenticators that have been in use. */
+    String FILE = "authentication-in-use";
+
     /**
      * Whether an {@link Authenticator} is in use or has ever been. The peer remembers this in its folder, so the APIs stay closed
      * while the authenticator is stopped. Never blocks.

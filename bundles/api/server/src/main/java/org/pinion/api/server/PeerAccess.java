@@ -32,7 +32,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.server.auth.AccessControl;
-import org.pinion.api.server.auth.UsedAuthenticators;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
@@ -66,7 +65,7 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     /** Reads whether authentication has been in use. */
     @Activate
     public PeerAccess(@Reference Executors executors, @Reference PeerFolder folder) {
-        file = folder.own().resolve(UsedAuthenticators.FILE);
+        file = folder.own().resolve(FILE);
         writes = executors.lane("api.server.access", 1);
         control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, () -> audit);
         missing = new LastingProblem("authenticator-missing", PATIENCE, executors);

@@ -31,10 +31,7 @@ import org.slf4j.LoggerFactory;
  * The names of the authenticators that have ever been in use on this peer, one on each line of a file. They keep the APIs closed
  * after a restart and while an authenticator is stopped. Thread-safe.
  */
-public final class UsedAuthenticators {
-    /** The file's name in the peer's own folder. */
-    public static final String FILE = "authentication-in-use";
-
+final class UsedAuthenticators {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
 
     private final @Nullable Path file;
