@@ -226,12 +226,13 @@ class ContributedEndpointsTest {
 
     @Test
     void theDeclarationIsPublishedAsOpenApiAndAsACommand() throws IOException {
-        assertThat(get("/commands")).isEqualTo("200 []");
+        assertThat(get("/commands")).startsWith("200 [").doesNotContain("greet");
         contribute(GREET);
 
         JsonNode document = JSON.readTree(get("/openapi.json").substring(4));
         JsonNode operation = document.at("/paths/~1greetings~1{name}/get");
         assertThat(operation.path("x-permission").asText()).isEqualTo("admin");
+        assertThat(document.at("/paths/~1whoami/get/x-role").asText()).isEqualTo("read");
         assertThat(operation.at("/parameters/1/schema/maximum").asInt()).isEqualTo(3);
         // Its schema claims a built-in name.
         assertThat(operation

@@ -19,10 +19,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.Endpoint;
 
 /** The table of endpoints in the manual, which {@code ./pinion pages} writes from the declarations. */
@@ -48,7 +48,7 @@ class EndpointTablePageTest {
             return peer.endpoints().stream()
                     .sorted(Comparator.comparing(Endpoint::path).thenComparing(Endpoint::method))
                     .map(EndpointTablePageTest::row)
-                    .collect(Collectors.joining("", "| endpoint | description | permission |\n|---|---|---|\n", ""));
+                    .collect(Collectors.joining("", "| endpoint | description | least role |\n|---|---|---|\n", ""));
         }
     }
 
@@ -59,6 +59,6 @@ class EndpointTablePageTest {
                         endpoint.path().replace("...}", "}"),
                         endpoint.summary(),
                         endpoint.tag().equals(Tags.PINION) ? " (Pinion)" : "",
-                        endpoint.permission().name().toLowerCase(Locale.ROOT));
+                        endpoint.requirement().leastRole().map(Role::text).orElse("none"));
     }
 }

@@ -81,7 +81,7 @@ assert "event: peer_up" in call("events", after="0-0")
 assert call("health") is None
 for operation in (
     "id", "version", "repo_gc", "connection_graph", "alerts", "bandwidth", "components", "health_of_cluster", "raft",
-    "metric_names", "get_token", "ready", "follower_template", "open_api", "commands",
+    "metric_names", "get_token", "ready", "follower_template", "open_api", "commands", "who_am_i",
 ):
     assert call(operation) is not None, operation
 

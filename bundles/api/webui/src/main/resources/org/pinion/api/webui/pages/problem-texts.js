@@ -108,5 +108,9 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'ipfs-unreachable': {title: 'Other networks cannot reach the IPFS node of PEER'},
   'api-not-listening': {title: 'An API cannot open its port on PEER', link: SETTINGS},
   'endpoint-refused': {title: 'An endpoint was refused on PEER'},
+  'roles-not-enforced': {title: 'Some members do not enforce roles', link: PEERS},
+  'followers-trusted': {title: 'Followers can write to PEER', link: SETTINGS},
+  'authenticator-missing': {title: 'Tokens cannot be checked on PEER'},
+  'authentication-not-saved': {title: 'The use of authentication cannot be stored on PEER'},
   'unauthenticated-listener': {title: 'Anyone can write to PEER without a password', link: SETTINGS},
 }));
