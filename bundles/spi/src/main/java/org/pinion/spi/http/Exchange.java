@@ -38,7 +38,8 @@ public interface Exchange {
 
     /**
      * Names what the request acts on for the audit log, where the path does not: the root of an add, or a new user. The last call
-     * before the exchange ends counts. The text must hold no secret.
+     * before the exchange ends counts. The text must hold no secret. A request that names a target is recorded
+     * whatever its permission.
      */
     default void auditTarget(String target) {}
 

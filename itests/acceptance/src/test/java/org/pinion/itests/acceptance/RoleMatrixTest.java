@@ -286,7 +286,9 @@ class RoleMatrixTest {
     }
 
     private static boolean isRefused(Answer answer) {
-        return answer.status == 401 || answer.status == 429 || answer.body.contains("needs the role");
+        return answer.status == 401
+                || answer.status == 429
+                || (answer.status == 403 && answer.body.contains("needs the role"));
     }
 
     /** The pins, the settings, and all cluster records but the times at which the tokens were used. */

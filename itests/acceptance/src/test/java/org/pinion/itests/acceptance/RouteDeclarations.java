@@ -28,7 +28,7 @@ import org.pinion.itests.testkit.ComponentBundle;
 final class RouteDeclarations {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** An API whose one route, or whose fallback, serves Kubo's commands declares each of them by the request's path. */
+    /** An API whose one route, or whose fallback, serves Kubo's commands declares each of them by the request's path. OPTIONS is open to all, and CONNECT has no path. */
     private static final String SOURCE = """
             package probe;
             import java.util.*;
@@ -47,7 +47,7 @@ final class RouteDeclarations {
                         for (Route route : api.routes()) {
                             if (route.path().equals("/{command...}") && route.method().equals("POST")) {
                                 commands.forEach(name -> all.add(row(api, route, "POST", "/api/v0/" + name)));
-                            } else if (!route.method().equals("OPTIONS")) {
+                            } else if (!Set.of("OPTIONS", "CONNECT").contains(route.method())) {
                                 all.add(row(api, route, route.method(), route.path()));
                             }
                         }

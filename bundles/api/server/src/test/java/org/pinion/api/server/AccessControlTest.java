@@ -316,6 +316,9 @@ class AccessControlTest {
                 .extracting(AuditEntry::caller, AuditEntry::status)
                 .containsExactly(own, 403);
 
+        send("GET /mine", api.bearer(Role.OWN), "X-Target: my token\r\n");
+        assertThat(nextEntry().target()).isEqualTo("my token");
+
         send("GET /all", basic("hush:hush"));
         assertThat(nextEntry().toString()).contains("ANONYMOUS", "status=401").doesNotContain("hush");
 

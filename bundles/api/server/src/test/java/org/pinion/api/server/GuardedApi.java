@@ -156,6 +156,7 @@ final class GuardedApi implements HttpApi, Authenticator {
 
     private static CompletionStage<Void> describe(Exchange exchange) {
         Caller caller = exchange.caller();
+        exchange.request().header("x-target").ifPresent(exchange::auditTarget);
         return text(
                 exchange,
                 200,

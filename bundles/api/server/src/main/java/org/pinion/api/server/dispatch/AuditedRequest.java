@@ -64,31 +64,30 @@ final class AuditedRequest extends Callback.Nested {
 
     @Override
     public void succeeded() {
-        record(false);
+        record();
         super.succeeded();
     }
 
     @Override
     public void failed(Throwable failure) {
-        record(true);
+        exchange.failed(500, "the connection ended before the response was complete");
+        record();
         super.failed(failure);
     }
 
-    private void record(boolean aborted) {
+    private void record() {
         RequestOutcome outcome = exchange.outcome();
         int status = outcome.status();
-        if (!subject.always && status != 401 && status != 403) {
+        String target = outcome.target();
+        // A handler that names a target has acted on it, as when readers revoke their own tokens.
+        if (!subject.always && target == null && status != 401 && status != 403) {
             return;
         }
         String message = outcome.message();
-        if (status < 400 && aborted) {
-            status = 500;
-            message = "the connection ended before the response was complete";
-        } else if (status >= 400 && message.isEmpty()) {
+        if (status >= 400 && message.isEmpty()) {
             message = HttpStatus.getMessage(status);
         }
         Exchange.Request request = exchange.request();
-        String target = outcome.target();
         log.record(new AuditEntry(
                 exchange.caller(),
                 subject.client.isEmpty() ? "unix" : subject.client,

@@ -371,9 +371,11 @@ public final class JettyExchange implements Exchange {
         }
     }
 
-    /** Records the first reason why the request has failed. */
+    /** Records the first reason why the request has failed. A client that leaves with its whole response is none. */
     public void failed(int status, String message) {
-        outcome.failed(status, message);
+        if (!writer.isSentInFull()) {
+            outcome.failed(status, message);
+        }
     }
 
     /** What the audit log needs to know of the request, once it has ended. */

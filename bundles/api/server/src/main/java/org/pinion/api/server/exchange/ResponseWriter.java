@@ -108,6 +108,11 @@ public final class ResponseWriter implements AutoCloseable {
         trailers.put(name, value);
     }
 
+    /** Whether a response of known length has been written to its end. */
+    boolean isSentInFull() {
+        return whole && !lastWrite.isCompletedExceptionally();
+    }
+
     boolean isCommitted() {
         return committed;
     }
