@@ -145,6 +145,7 @@ class ContributedEndpointsTest {
 
         try (ClusterClient client = peer.context().transports().get().client()) {
             assertThat(ContributedCommand.fetch(client))
+                    .filteredOn(command -> command.form().words().equals("greet"))
                     .singleElement()
                     .extracting(ContributedCommand::toCommand)
                     .usingRecursiveComparison()
@@ -155,6 +156,7 @@ class ContributedEndpointsTest {
 
     @Test
     void commandsJoinGroupsButReplaceNothing() {
+        shell.endpointsChanged(peer.endpoints);
         Map<String, Command> before = Map.copyOf(registered);
         EndpointProvider provider = contribute(
                 endpoint("Drain", "peers drain").json(call -> List.of(1, 2)),

@@ -283,7 +283,7 @@ public final class ApiHandler {
             }
             return;
         }
-        exchange.variables(match.variables());
+        exchange.present(match.variables(), exchange.request().headers());
         runner.run(route, exchange, end);
     }
 

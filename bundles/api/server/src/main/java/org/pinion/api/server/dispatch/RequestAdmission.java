@@ -13,6 +13,7 @@
  */
 package org.pinion.api.server.dispatch;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.jetty.http.HttpHeader;
@@ -100,7 +101,9 @@ final class RequestAdmission {
             return null;
         }
         if (hasFallback && source != Source.OPEN_API) {
-            exchange.removeCredential();
+            Map<String, List<String>> headers = new LinkedHashMap<>(info.headers());
+            headers.remove("authorization");
+            exchange.present(info.variables(), headers);
         }
         if (source == Source.INTERNAL) {
             // The API that sent the request audits and watches it, under the name of the real caller.

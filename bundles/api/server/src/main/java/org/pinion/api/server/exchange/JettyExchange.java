@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -230,23 +229,15 @@ public final class JettyExchange implements Exchange {
         tokens = source;
     }
 
-    /** Hides the header {@code Authorization} from the handler. */
-    public void removeCredential() {
-        Map<String, List<String>> headers = new LinkedHashMap<>(info.headers());
-        headers.remove("authorization");
-        info = new Request(
-                info.method(), info.path(), info.variables(), info.query(), headers, info.rawTarget(), info.remote());
-    }
-
     /** Sets what runs when the handler begins a stream of server-sent events. */
     public void onEventStream(Runnable task) {
         onEventStream = task;
     }
 
-    /** Sets the path variables of the matched route. */
-    public void variables(Map<String, String> variables) {
+    /** Sets the path variables and the headers that the handler sees. */
+    public void present(Map<String, String> variables, Map<String, List<String>> headers) {
         info = new Request(
-                info.method(), info.path(), variables, info.query(), info.headers(), info.rawTarget(), info.remote());
+                info.method(), info.path(), variables, info.query(), headers, info.rawTarget(), info.remote());
     }
 
     /** Adds a header of the server, which is kept when a handler fails and its headers are dropped. */
