@@ -123,15 +123,10 @@ final class Quotas {
         }
     }
 
-    /** Whether a request that is indexed fits beside its user's other requests. */
-    boolean fits(Request request) {
-        try {
-            of(request.user())
-                    .check(request.user(), rows.usage(request.user()).minus(Usage.of(request)), Usage.of(request));
-            return true;
-        } catch (QuotaExceededException e) {
-            return false;
-        }
+    /** Checks that a request that is indexed fits beside its user's other requests. */
+    void checkIndexed(Request request) {
+        Usage own = Usage.of(request);
+        of(request.user()).check(request.user(), rows.usage(request.user()).minus(own), own);
     }
 
     /** Counts bytes of an upload in progress, or with a negative number stops counting them; returns the sum for the user. */

@@ -90,6 +90,11 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
         return Cid.ofBytes(HexFormat.of().parseHex(key, 0, key.indexOf('/')));
     }
 
+    /** The version that a key ends with. */
+    static long versionOf(String key) {
+        return HexFormat.fromHexDigitsToLong(key.substring(key.lastIndexOf('/') + 1));
+    }
+
     /** Whether it keeps its CID pinned. */
     boolean holdsPin() {
         return refusal.isEmpty();

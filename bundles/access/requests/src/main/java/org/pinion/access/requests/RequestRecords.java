@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
@@ -83,22 +84,24 @@ final class RequestRecords {
 
     /** The requests for a CID that have not ended, oldest first. */
     List<Request> of(Cid cid) {
-        return scan(Request.prefix(cid));
+        return scan(Request.prefix(cid), leftover -> {});
     }
 
     /** The requests that a user has for a CID and can see, oldest first. */
     List<Request> of(Cid cid, String user) {
-        return scan(Request.prefix(cid) + user + "/").stream()
+        return scan(Request.prefix(cid) + user + "/", leftover -> {}).stream()
                 .filter(Request::isVisible)
                 .toList();
     }
 
-    private List<Request> scan(String prefix) {
+    private List<Request> scan(String prefix, Consumer<String> leftovers) {
         List<Request> found = new ArrayList<>();
         try (Cursor<ClusterRecord> all = records.get().scan(TABLE, prefix)) {
             for (ClusterRecord record = all.next(); record != null; record = all.next()) {
                 Request request = Request.decode(record.value(), 0, codec.get());
-                if (request != null && !hasEnded(request.cid(), request.version())) {
+                if (request != null && hasEnded(request.cid(), request.version())) {
+                    leftovers.accept(record.key());
+                } else if (request != null) {
                     found.add(request);
                 }
             }
@@ -135,12 +138,8 @@ final class RequestRecords {
             List<CompletionStage<Void>> writes = new ArrayList<>();
             for (Request request : requests.subList(from, Math.min(from + WRITES_AT_ONCE, requests.size()))) {
                 byte[] kept = restorable && request.isVisible() ? request.encode(codec.get()) : new byte[0];
-                byte[] end = ByteBuffer.allocate(Long.BYTES + kept.length)
-                        .putLong(clock.instant().getEpochSecond())
-                        .put(kept)
-                        .array();
                 ClusterRecords target = records.get();
-                writes.add(target.put(ENDS, endKey(request.cid(), request.version()), end)
+                writes.add(target.put(ENDS, endKey(request.cid(), request.version()), endValue(kept))
                         .thenCompose(ended -> target.delete(TABLE, request.key())));
             }
             await(writes);
@@ -177,20 +176,29 @@ final class RequestRecords {
         }
     }
 
-    /** Deletes the records of ended requests for a CID, which a crash or a concurrent write has left. */
-    void deleteLeftovers(Cid cid) {
-        List<CompletionStage<Void>> writes = new ArrayList<>();
-        try (Cursor<ClusterRecord> all = records.get().scan(TABLE, Request.prefix(cid))) {
-            for (ClusterRecord record = all.next();
-                    record != null && writes.size() < WRITES_AT_ONCE;
-                    record = all.next()) {
-                Request request = Request.decode(record.value(), 0, codec.get());
-                if (request != null && hasEnded(cid, request.version())) {
-                    writes.add(records.get().delete(TABLE, record.key()));
-                }
+    /** As {@link #of(Cid)}, and deletes the records of ended requests that a crash or a concurrent write has left. */
+    List<Request> tidy(Cid cid) {
+        List<CompletionStage<Void>> deletions = new ArrayList<>();
+        List<Request> found = scan(Request.prefix(cid), key -> {
+            if (deletions.size() < WRITES_AT_ONCE) {
+                deletions.add(records.get().delete(TABLE, key));
             }
-        }
-        await(writes);
+        });
+        await(deletions);
+        return found;
+    }
+
+    /** Ends a request whose record is not here, in case its write still takes effect. */
+    void cancel(String key) {
+        long version = Request.versionOf(key);
+        await(List.of(records.get().put(ENDS, endKey(Request.cidOf(key), version), endValue(new byte[0]))));
+    }
+
+    private byte[] endValue(byte[] request) {
+        return ByteBuffer.allocate(Long.BYTES + request.length)
+                .putLong(clock.instant().getEpochSecond())
+                .put(request)
+                .array();
     }
 
     void forget(List<End> ends) {

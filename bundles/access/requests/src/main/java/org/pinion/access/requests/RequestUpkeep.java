@@ -18,12 +18,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -57,10 +54,6 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
     private static final Duration SETTLE = Duration.ofSeconds(2);
 
     private static final Duration RETRY = Duration.ofSeconds(30);
-    private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
-
-    /** A pin that still lists a request whose end is older stays pinned. */
-    private static final Duration KEEP_ENDS = Duration.ofDays(30);
 
     private static final int MAX_DUE = 50_000;
     private static final int PAGE = 1_000;
@@ -82,15 +75,8 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final Map<Cid, Long> due = new ConcurrentHashMap<>();
     private final Map<Cid, Removal> removals = new ConcurrentHashMap<>();
-    private final Queue<String> interruptedWrites = new ConcurrentLinkedQueue<>();
-    private volatile boolean sweepWanted;
+    private final RequestSweep sweep;
     private volatile boolean closed;
-    private boolean opened;
-
-    // Confined to the lane.
-    private long sweptNanos;
-    private @Nullable String sweepPosition;
-    private int endPart = RequestRecords.END_PARTS;
 
     /**
      * The removal of a pin that may have requests.
@@ -110,6 +96,7 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
         indexing = executors.lane("access.requests.index", 16);
         turns = new UpkeepTurns(self, services);
         sizes = new SizeChecks(services, changes, turns);
+        sweep = new RequestSweep(services, this::check, due::containsKey, () -> closed);
         Parts parts = services.parts();
         store = parts.of(RequestedPinStore.class);
         quorum = parts.of(Quorum.class);
@@ -165,7 +152,7 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
                     executors.nanoTime() + delay.toNanos(),
                     (earlier, later) -> earlier - later < 0 ? earlier : later);
         } else {
-            sweepWanted = true;
+            sweep.request();
         }
         startTicking();
     }
@@ -182,12 +169,8 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
             return; // its arrival starts this again
         }
         try {
-            if (!opened) {
-                interruptedWrites.addAll(services.rows().openWrites());
-                opened = true;
-            }
             if (indexer.compareIfNeeded(() -> closed) && (indexer.hasRequests() || records.hasEnds())) {
-                sweepWanted = true;
+                sweep.request();
                 startTicking();
             }
             indexer.applyPending();
@@ -217,13 +200,14 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
             return;
         }
         turns.refresh();
+        pins.forgetReleases();
         attempt("handle removed pins", this::handleRemovals);
-        attempt("complete interrupted requests", this::completeInterruptedWrites);
         attempt("adjust pins to their requests", this::checkDue);
         if (indexer.isCompared()) {
+            attempt("complete interrupted requests", this::completeInterruptedWrites);
             attempt("end expired requests", this::endExpired);
             attempt("check the sizes of requests", sizes::step);
-            attempt("compare requests and pins", this::sweep);
+            attempt("compare requests and pins", sweep::step);
         }
     }
 
@@ -281,32 +265,39 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
         return true;
     }
 
-    /** Pins what this peer had requested when it crashed, unless the request turns out to exceed the quota. */
+    /** Completes the writes that a crash or a lost quorum has interrupted on this peer. */
     private void completeInterruptedWrites() {
-        for (String key = interruptedWrites.peek();
-                key != null && indexer.isCompared();
-                key = interruptedWrites.peek()) {
-            String interrupted = key;
+        for (String key : services.rows().openWrites()) {
             Cid cid = Request.cidOf(key);
-            pins.locked(cid, () -> {
-                if (!services.rows().openWrites().contains(interrupted)) {
-                    return false; // it was only in progress
-                }
-                Pin stored = pins.stored(cid);
-                List<Request> unpinned = records.of(cid).stream()
-                        .filter(request -> request.key().equals(interrupted))
-                        .filter(request ->
-                                stored == null || !RequestMarks.covers(stored).test(request))
-                        .toList();
-                records.end(unpinned.stream()
-                        .filter(request -> !services.quotas().fits(request))
-                        .toList());
-                pins.reconcile(cid, !unpinned.isEmpty());
-                services.rows().endWrite(interrupted);
-                return true;
-            });
-            interruptedWrites.remove();
+            if (!pins.isLocked(cid)) {
+                pins.locked(cid, () -> services.rows().openWrites().contains(key) && complete(cid, key));
+            }
         }
+    }
+
+    /** Pins a request that was written, unless it turns out to exceed the quota. */
+    private boolean complete(Cid cid, String key) {
+        Pin stored = pins.stored(cid);
+        Request request = records.of(cid).stream()
+                .filter(one -> one.key().equals(key))
+                .findFirst()
+                .orElse(null);
+        if (request == null) {
+            if (!records.hasEnded(cid, Request.versionOf(key))) {
+                records.cancel(key);
+            }
+        } else if (stored == null || !RequestMarks.covers(stored).test(request)) {
+            indexer.applyPending();
+            try {
+                services.quotas().checkIndexed(request);
+                pins.reconcile(cid, true);
+            } catch (ClusterException e) {
+                LOG.debug("the interrupted request {} ends", key, e);
+                records.end(List.of(request));
+            }
+        }
+        services.rows().endWrite(key);
+        return true;
     }
 
     private void checkDue() {
@@ -324,7 +315,7 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
 
     private void check(Cid cid) {
         try {
-            List<Request> requests = records.of(cid);
+            List<Request> requests = records.tidy(cid);
             if (indexer.isCompared()) {
                 sizes.check(requests);
             }
@@ -355,49 +346,6 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
             }
         }
         changes.endAll(expired);
-    }
-
-    /** Looks at a page of all requests and of their ends, for whatever no listener has reported. */
-    private void sweep() {
-        String position = sweepPosition;
-        if (position == null && endPart == RequestRecords.END_PARTS) {
-            if (!sweepWanted && executors.nanoTime() - sweptNanos < SWEEP_INTERVAL.toNanos()) {
-                return;
-            }
-            sweepWanted = false;
-            sweptNanos = executors.nanoTime();
-            position = "";
-            endPart = 0;
-        }
-        if (position != null) {
-            List<RequestRows.Listed> page = services.rows().page(RequestRows.ALL, position, PAGE);
-            sweepPosition = page.size() < PAGE ? null : page.get(PAGE - 1).position();
-            page.stream().map(listed -> listed.request().cid()).distinct().forEach(this::check);
-        }
-        for (int seen = 0; seen < PAGE && endPart < RequestRecords.END_PARTS && !closed; ) {
-            seen += sweepEnds(endPart++);
-        }
-    }
-
-    private int sweepEnds(int part) {
-        Instant old = executors.clock().instant().minus(KEEP_ENDS);
-        List<RequestRecords.End> forgotten = new ArrayList<>();
-        int seen = 0;
-        Cid last = null;
-        try (Cursor<RequestRecords.End> ends = records.ends(part)) {
-            for (RequestRecords.End end = ends.next(); end != null && !closed; end = ends.next(), seen++) {
-                if (last == null || !end.cid().equals(last)) {
-                    last = end.cid();
-                    records.deleteLeftovers(last);
-                    check(last);
-                }
-                if (end.time().isBefore(old) && forgotten.size() < PAGE && !due.containsKey(end.cid())) {
-                    forgotten.add(end);
-                }
-            }
-        }
-        records.forget(forgotten);
-        return seen;
     }
 
     @Override

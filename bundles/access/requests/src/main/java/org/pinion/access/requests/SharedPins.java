@@ -55,7 +55,9 @@ final class SharedPins implements RequestedPins {
     private final Map<Cid, CompletableFuture<Boolean>> busy = new ConcurrentHashMap<>();
 
     /** The pins that this peer has begun to remove, as it saw them. */
-    private final Map<Cid, Pin> releasing = new ConcurrentHashMap<>();
+    private final Map<Cid, Release> releasing = new ConcurrentHashMap<>();
+
+    private record Release(Pin pin, Instant began) {}
 
     SharedPins(RequestRecords records, Parts parts, Workers workers, InstantSource clock) {
         this.records = records;
@@ -234,7 +236,7 @@ final class SharedPins implements RequestedPins {
     }
 
     private void release(Pin pin) {
-        releasing.put(pin.cid(), pin);
+        releasing.put(pin.cid(), new Release(pin, clock.instant()));
         try {
             Waits.await(store.get().remove(pin.cid()), WRITE_TIMEOUT, "unpinning " + pin.cid());
         } catch (ClusterException e) {
@@ -248,7 +250,19 @@ final class SharedPins implements RequestedPins {
     /** The pin as this peer saw it if this peer has removed it for lack of requests, or null. Once for each removal; never blocks. */
     @Nullable
     Pin takeReleased(Cid cid) {
-        return releasing.isEmpty() ? null : releasing.remove(cid);
+        Release release = releasing.isEmpty() ? null : releasing.remove(cid);
+        return release == null ? null : release.pin;
+    }
+
+    /** Forgets the removals that are over but were never reported, because a concurrent write has kept the pin. */
+    void forgetReleases() {
+        Instant old = clock.instant().minus(UpkeepTurns.PATIENCE);
+        releasing.values().removeIf(release -> release.began.isBefore(old) && !busy.containsKey(release.pin.cid()));
+    }
+
+    /** Whether a change of the CID is running on this peer. */
+    boolean isLocked(Cid cid) {
+        return busy.containsKey(cid);
     }
 
     @Override

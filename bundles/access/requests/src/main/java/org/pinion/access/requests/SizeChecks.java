@@ -13,12 +13,15 @@
  */
 package org.pinion.access.requests;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
@@ -27,6 +30,8 @@ import org.pinion.spi.part.Part;
 /** Counts the sizes of requests as they become known, and refuses content that turns out to exceed a quota. Blocks; for one thread. */
 final class SizeChecks {
     private static final int PAGE = 1_000;
+    private static final int MAX_BLOCK_BYTES = 4 << 20;
+    private static final Duration SIZE_DELAY = Duration.ofSeconds(5);
 
     private final RequestServices services;
     private final RequestChanges changes;
@@ -86,10 +91,21 @@ final class SizeChecks {
         }
         long size = services.pins().size(request.cid());
         // One peer decides for a user, so that two requests do not both get the last free bytes.
-        if (size >= 0 && turns.isDue(request.user(), request.key())) {
+        if (size >= 0 && !mayBeOutdated(request.cid(), size) && turns.isDue(request.user(), request.key())) {
             String refusal = refusal(request.user(), 0, size);
             update(refusal.isEmpty() ? request.withSize(size) : request.refused(refusal));
         }
+    }
+
+    /** A direct pin that has just become recursive keeps the size of its one block for a moment. */
+    private boolean mayBeOutdated(Cid cid, long size) {
+        Pin pin = size <= MAX_BLOCK_BYTES ? services.pins().stored(cid) : null;
+        Instant made = pin == null ? null : pin.timestamp();
+        return made != null
+                && Duration.between(made, services.executors().clock().instant())
+                                .abs()
+                                .compareTo(SIZE_DELAY)
+                        < 0;
     }
 
     /** Stops content that is far too large long before it is complete. */

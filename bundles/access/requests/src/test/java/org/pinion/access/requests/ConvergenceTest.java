@@ -22,6 +22,7 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.pinion.spi.access.PinRequest;
 import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.part.Parts;
 
 /** Records and the pin set are not atomic; whatever arrives first, a wanted pin stays and a removed one does not return. */
 class ConvergenceTest {
@@ -168,6 +170,19 @@ class ConvergenceTest {
         cluster.settle();
 
         assertThat(b.has(1)).isFalse();
+    }
+
+    @Test
+    void aRequestWhoseWriteFailedButArrivesLaterDoesNotCount() {
+        now(a.as(BOB).pin(pin(2)));
+        Request late = new Request("alice", 5, 5, Request.Kind.PIN, pin(1), Request.UNKNOWN, "");
+        new RequestRows(new Parts(a.services.context())).beginWrite(late.key());
+        cluster.settle();
+
+        new RequestRecords(new Parts(b.services.context()), InstantSource.system()).put(late);
+        cluster.settle();
+
+        assertThat(a.usage("alice")).isEqualTo(Usage.NONE);
     }
 
     @Test

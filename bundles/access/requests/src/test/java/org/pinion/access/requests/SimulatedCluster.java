@@ -18,7 +18,6 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,7 +47,6 @@ import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -69,9 +67,6 @@ import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
-import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
@@ -174,39 +169,6 @@ final class SimulatedCluster {
                 new Class<?>[] {type},
                 (self, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method.getName())
                         .apply(arguments)));
-    }
-
-    /** Workers run on the calling thread, because the code under test waits for them. */
-    private static final class InlineWorkers implements Executors, Workers {
-        private final ManualExecutors time = new ManualExecutors();
-
-        @Override
-        public Lane lane(String name, int maxQueued) {
-            return time.lane(name, maxQueued);
-        }
-
-        @Override
-        public Workers workers(String name, int maxThreads, int maxQueued) {
-            return this;
-        }
-
-        @Override
-        public InstantSource clock() {
-            return time.clock();
-        }
-
-        @Override
-        public long nanoTime() {
-            return time.nanoTime();
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public void close(Duration atMost) {}
     }
 
     final class Peer implements Consensus {
