@@ -188,7 +188,7 @@ class RequestsAndQuotasTest {
             expect(b, "bob", "DELETE", "/pins/" + tooLarge);
 
             String sharded = root(add(
-                    a, "alice", "shard=true&shard-size=1000&chunker=size-100&cid-version=1", "abcdefg".repeat(900)));
+                    a, "alice", "shard=true&shard-size=1000&chunker=size-100&cid-version=1", "abcdefg".repeat(200)));
             assertThat(expect(a, "alice", "GET", "/allocations").lines()).hasSize(3);
             expect(a, "alice", "DELETE", "/pins/" + sharded);
             assertThat(expect(a, "root", "GET", "/allocations").lines()).hasSize(2);
