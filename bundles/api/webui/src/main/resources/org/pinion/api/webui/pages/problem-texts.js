@@ -100,6 +100,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'trust-missing': {title: 'A writer is not trusted by PEER'},
   'crdt-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
   'raft-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
+  'oidc-unavailable': {title: 'PEER cannot reach the OpenID Connect issuer'},
   'records-behind': {title: 'Cluster records are out of date on PEER'},
   'records-unavailable': {title: 'Cluster records cannot be written'},
   'clocks-apart': {title: 'The clock is wrong on PEER'},
