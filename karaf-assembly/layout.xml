@@ -69,6 +69,8 @@
     <pathconvert property="karaf.path" pathsep=" " dirsep="/">
       <path>
         <fileset dir="${dist}" includes="lib/boot/*.jar,lib/jdk9plus/*.jar,system/org/apache/felix/org.apache.felix.framework/**/*.jar" />
+        <!-- Last, because only a follower that fetches its template from IPFS needs them. -->
+        <fileset dir="${dist}/system" includes="org/pinion/org.pinion.exec/**/*.jar,org/pinion/org.pinion.libp2p.bitswap/**/*.jar,org/pinion/org.pinion.libp2p.kad/**/*.jar,org/pinion/org.pinion.names.resolver/**/*.jar,dnsjava/**/*.jar" />
       </path>
       <map from="${dist}" to="../.." />
     </pathconvert>

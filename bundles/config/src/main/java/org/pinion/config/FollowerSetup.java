@@ -45,7 +45,10 @@ public final class FollowerSetup implements FollowerFiles {
         ServiceFile.Raw raw;
         try {
             raw = FollowerConfig.applyOverrides(
-                    FollowerConfig.template(root, true, new ArrayList<>()), root, environment, schema);
+                    FollowerConfig.template(root, true, new ArrayList<>(), ServiceFile::fetch),
+                    root,
+                    environment,
+                    schema);
         } catch (IllegalArgumentException faulty) {
             return List.of(); // The configuration check that follows reports the error.
         }

@@ -61,7 +61,7 @@ public final class RemoteConfigSource {
     public static final class SourceUnavailableException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        SourceUnavailableException(String source, String reason, @Nullable Exception cause) {
+        public SourceUnavailableException(String source, String reason, @Nullable Exception cause) {
             super("could not fetch configuration from source: " + source + ": " + reason, cause);
         }
     }
@@ -92,6 +92,9 @@ public final class RemoteConfigSource {
 
     private static String fetch(String source, BooleanSupplier cancelled) {
         URI address = URI.create(source);
+        if (source.startsWith("/")) {
+            throw new SourceUnavailableException(source, "only ipfs-cluster-follow can fetch an IPFS path", null);
+        }
         try {
             for (int i = 0; i < MAX_REDIRECTS; i++) {
                 HttpURLConnection http = open(address);

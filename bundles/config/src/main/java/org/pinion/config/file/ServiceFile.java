@@ -19,13 +19,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.TextFile;
 
 /** Reads service.json, or what its {@code source} names. Unknown keys and the order of all keys stay as they are. */
 public final class ServiceFile {
     public static final String FILE = "service.json";
-    static final int MAX_BYTES = 16 * 1024 * 1024;
+    public static final int MAX_BYTES = 16 * 1024 * 1024;
     private static final Duration FETCHING = Duration.ofMinutes(2);
 
     private ServiceFile() {}
@@ -49,18 +50,28 @@ public final class ServiceFile {
      * @throws IllegalArgumentException if it is missing or no JSON object, or the source cannot be had
      */
     public static Raw read(Path folder) throws IOException {
+        return read(folder, ServiceFile::fetch);
+    }
+
+    /** Does the same with another way to download the text of a source. */
+    public static Raw read(Path folder, UnaryOperator<String> download) throws IOException {
         Path file = folder.resolve(FILE);
         Map<String, @Nullable Object> json = parse(file);
         String source = source(json, file.toString());
         if (source.isEmpty()) {
             return new Raw(json, file.toString());
         }
-        Map<String, @Nullable Object> fetched = parse(new RemoteConfigSource(FETCHING).text(source), source);
+        Map<String, @Nullable Object> fetched = parse(download.apply(source), source);
         if (!source(fetched, source).isEmpty()) {
             throw new IllegalArgumentException(
                     file + ": source = " + source + ": a sourced configuration cannot point to another source");
         }
         return new Raw(fetched, source);
+    }
+
+    /** Downloads the text at a URL. */
+    public static String fetch(String url) {
+        return new RemoteConfigSource(FETCHING).text(url);
     }
 
     /**

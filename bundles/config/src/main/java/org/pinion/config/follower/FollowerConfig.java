@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
@@ -50,8 +51,10 @@ public final class FollowerConfig {
      *
      * @param fetched whether the cached copy was fetched during this start, in which case it is not fetched again
      * @param notes receives a line if the source is unreachable
+     * @param download returns the text of a source
      */
-    public static ServiceFile.Raw template(Path folder, boolean fetched, List<String> notes) throws IOException {
+    public static ServiceFile.Raw template(
+            Path folder, boolean fetched, List<String> notes, UnaryOperator<String> download) throws IOException {
         Path kept = PeerPaths.own(folder).resolve(CACHED_TEMPLATE);
         if (fetched && Files.exists(kept)) {
             Object source = ServiceFile.parse(folder.resolve(ServiceFile.FILE)).get("source");
@@ -60,7 +63,7 @@ public final class FollowerConfig {
             }
         }
         try {
-            ServiceFile.Raw raw = ServiceFile.read(folder);
+            ServiceFile.Raw raw = ServiceFile.read(folder, download);
             String text = JsonTree.pretty(raw.json(), 2);
             if (raw.isFetched(folder)
                     && !(Files.exists(kept) && Files.readString(kept).equals(text))) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
+import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.RemoteConfigSource;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
@@ -105,10 +106,20 @@ public final class LoadedConfig {
 
     private ServiceFile.Raw follower(DaemonFlags flags) throws IOException {
         ServiceFile.Raw raw = FollowerConfig.applyOverrides(
-                FollowerConfig.template(folder, flags.fetched(), notes), folder, environment, schema);
+                FollowerConfig.template(folder, flags.fetched(), notes, source -> TemplateDownload.text(source, this)),
+                folder,
+                environment,
+                schema);
         ConfigDocument document = ConfigDocument.copyOf(raw.json());
         new FollowerPorts(folder, environment, document, schema).apply();
         return new ServiceFile.Raw(document.json(), raw.origin());
+    }
+
+    /** Returns what a follower's local.json and environment say without its template. */
+    LoadedConfig withoutTemplate() throws IOException {
+        Map<String, @Nullable Object> empty = Map.of("cluster", Map.of(), "consensus", Map.of("crdt", Map.of()));
+        String local = folder.resolve(PeerPaths.FOLLOWER_OVERRIDES).toString();
+        return with(FollowerConfig.applyOverrides(new ServiceFile.Raw(empty, local), folder, environment, schema));
     }
 
     /** Reads the files again, with the schema that {@link #with} would use. */

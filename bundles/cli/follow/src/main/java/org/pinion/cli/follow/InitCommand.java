@@ -35,8 +35,8 @@ import picocli.CommandLine.ParentCommand;
         name = "init",
         header = "Initializes a follower peer with the configuration at a URL",
         description = {
-            "The configuration is fetched at every start. An address without http:// or https:// is a DNSLink name,",
-            "which is resolved by the gateway of this machine's IPFS node."
+            "The configuration is fetched at every start. An address without http:// or https:// is a DNSLink or IPNS",
+            "name, which is resolved by the gateway of this machine's IPFS daemon, or by the embedded node."
         })
 final class InitCommand implements Callable<Integer> {
     @ParentCommand
@@ -93,8 +93,11 @@ final class InitCommand implements Callable<Integer> {
                 List.of(),
                 false,
                 surroundings.environment());
+        String source = local.isEmbedded()
+                ? Source.ofEmbedded(url, gateway, surroundings)
+                : Source.address(url, gateway, surroundings);
         List<String> notes = Providers.one(FollowerFiles.class, files -> true, "")
-                .initFollower(folder, Source.address(url, gateway, surroundings), local.share(), options);
+                .initFollower(folder, source, local.share(), options);
         PrintStream out = surroundings.out();
         out.println("Identity written to " + folder.resolve("identity.json") + ".");
         out.println("Configuration written to " + folder.resolve("service.json") + ".");

@@ -21,7 +21,9 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Surroundings;
+import org.pinion.ipld.dag.path.IpfsPath;
 
 /** Where a cluster publishes the configuration of its followers. */
 final class Source {
@@ -46,6 +48,32 @@ final class Source {
             return "";
         }
         return "";
+    }
+
+    /**
+     * The source for a follower with the embedded node, which resolves a name itself unless the user names a gateway.
+     *
+     * @throws CommandFailed if {@code given} is neither a web address, a name nor an IPFS path
+     */
+    static String ofEmbedded(String given, String gateway, Surroundings surroundings) {
+        if (given.startsWith("http://")
+                || given.startsWith("https://")
+                || !gateway.isEmpty()
+                || surroundings.environment().containsKey("IPFS_GATEWAY")) {
+            return address(given, gateway, surroundings);
+        }
+        String path = given.replaceFirst("^(ipfs|ipns)://", "/$1/");
+        try {
+            IpfsPath source = IpfsPath.parse(path.startsWith("/") ? path : "/ipns/" + path);
+            surroundings.out().println("The embedded IPFS node will fetch the configuration from " + source + ".");
+            surroundings.out().println();
+            return source.toString();
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailed(
+                    "reading the configuration's address: " + e.getMessage()
+                            + "; give a URL, a DNSLink domain, an IPNS name or an /ipfs/ path",
+                    e);
+        }
     }
 
     /**

@@ -24,7 +24,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ConfigFiles.Setting;
 
-/** Waits for a template that comes from an IPFS gateway, which is usually that of a Kubo that is still starting. */
+/** Waits for a template that comes from IPFS: from the gateway of a Kubo that is still starting, or from the network. */
 final class TemplateWait {
     private static final long RETRY_MILLIS = 1000;
     private static final int REPORT_EVERY = 10;
@@ -41,6 +41,7 @@ final class TemplateWait {
         String source = Source.of(cluster.folder());
         Map<String, String> environment = surroundings.environment();
         long start = System.nanoTime();
+        String waitingFor = "the IPFS gateway to serve " + source;
         for (int attempt = 0; ; attempt++) {
             try {
                 return Providers.configFiles().settings(cluster.folder(), environment, FollowedCluster.FLAGS);
@@ -48,7 +49,13 @@ final class TemplateWait {
                 if (e.code() != ErrorCode.UNAVAILABLE || !isGateway(source)) {
                     throw e;
                 }
-                if (System.nanoTime() - start >= limit.toNanos()) {
+                boolean late = System.nanoTime() - start >= limit.toNanos();
+                if (source.startsWith("/")) {
+                    if (late) {
+                        throw e;
+                    }
+                    waitingFor = "the configuration (" + e.getMessage() + ")";
+                } else if (late) {
                     throw new CommandFailed(
                             e.getMessage() + "; timed out waiting for IPFS to be available: start the IPFS"
                                     + " daemon, or name another gateway in \"source\" of "
@@ -57,7 +64,7 @@ final class TemplateWait {
                 }
             }
             if (attempt % REPORT_EVERY == 0) {
-                surroundings.out().println("waiting for the IPFS gateway to serve " + source + "...");
+                surroundings.out().println("waiting for " + waitingFor + "...");
                 surroundings.out().flush();
             }
             Pause.of(RETRY_MILLIS, source);
@@ -65,7 +72,9 @@ final class TemplateWait {
     }
 
     private static boolean isGateway(String source) {
-        String path = String.valueOf(URI.create(source).getPath());
+        String path = source.startsWith("/")
+                ? source
+                : String.valueOf(URI.create(source).getPath());
         return path.startsWith("/ipns/") || path.startsWith("/ipfs/");
     }
 }

@@ -114,6 +114,11 @@ public final class ContentRouting implements AutoCloseable {
         return dht != null || !routers.isEmpty();
     }
 
+    /** Whether there is a DHT, and none of its peers is known yet. */
+    public boolean isJoining() {
+        return dht != null && dht.peers().isEmpty();
+    }
+
     /** Whether provider records can be published, which requires the DHT. */
     public boolean canProvide() {
         return dht != null;
