@@ -57,8 +57,9 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private static Optional<Path> binary() {
-        return ForeignProcess.find("DNSMASQ_BIN", "dnsmasq")
-                .or(() -> Optional.of(Path.of("/usr/sbin/dnsmasq")).filter(Files::isExecutable));
+        // Not ForeignProcess.find, because the tests of bundles run before the distribution exists.
+        return Optional.of(Path.of(System.getenv().getOrDefault("DNSMASQ_BIN", "/usr/sbin/dnsmasq")))
+                .filter(Files::isExecutable);
     }
 
     /** Sets the DNSLink of a domain to a path. */

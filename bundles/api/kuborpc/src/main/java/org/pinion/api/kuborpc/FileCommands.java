@@ -215,11 +215,11 @@ final class FileCommands {
     }
 
     /** Resolves the path of a {@code files} command, which must not be in the mutable file system. */
-    private static Cid immutable(String text, BlockSource blocks) throws IOException {
+    private static Cid immutable(KuboCall call, String text, BlockSource blocks) throws IOException {
         if (!text.startsWith("/ipfs/")) {
             throw UnsupportedCommands.files("reading " + text);
         }
-        return PathArgument.resolve(PathArgument.parse(text), blocks);
+        return PathArgument.resolve(call.path(text), blocks);
     }
 
     private void filesList(KuboCall call) throws IOException {
@@ -233,7 +233,7 @@ final class FileCommands {
         List<Object> rows = new ArrayList<>();
         try (BlockFetcher blocks = call.blocks(node)) {
             UnixFsReader reader = new UnixFsReader(blocks);
-            for (DirectoryEntry entry : reader.list(immutable(text, blocks), MAX_ROWS)) {
+            for (DirectoryEntry entry : reader.list(immutable(call, text, blocks), MAX_ROWS)) {
                 Map<String, @Nullable Object> row = row(reader, entry, whole, cids);
                 boolean folder = Integer.valueOf(1).equals(row.get("Type"));
                 rows.add(KuboJson.object(
@@ -248,7 +248,7 @@ final class FileCommands {
 
     private void filesStat(KuboCall call) throws IOException {
         try (BlockFetcher blocks = call.blocks(node)) {
-            Cid cid = immutable(call.queryArg("path"), blocks);
+            Cid cid = immutable(call, call.queryArg("path"), blocks);
             UnixFsStat stat = new UnixFsReader(blocks).stat(cid);
             Map<String, @Nullable Object> answer = KuboJson.object(
                     "Hash", call.cids().of(cid),
@@ -280,7 +280,7 @@ final class FileCommands {
             throw new KuboApiException("cannot specify negative 'count'");
         }
         try (BlockFetcher blocks = call.blocks(node)) {
-            Cid cid = immutable(call.queryArg("path"), blocks);
+            Cid cid = immutable(call, call.queryArg("path"), blocks);
             UnixFsReader reader = new UnixFsReader(blocks);
             long size = fileBytes(reader.stat(cid));
             if (offset > size) {

@@ -30,6 +30,7 @@ import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.http.CommandArguments;
@@ -37,6 +38,7 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.names.ResolveOptions;
+import org.pinion.spi.names.ResolvedName;
 
 /** One request: arguments and options under the names that Kubo gives them. For one thread. */
 final class KuboCall {
@@ -141,27 +143,47 @@ final class KuboCall {
         return new BlockFetcher(node, deadline, flag("offline", false));
     }
 
-    /** Parses a path, and resolves the name at its start if it has one. */
+    /** Parses a path, resolves the name at its start if it has one, and refuses what a denylist blocks. */
     IpfsPath path(String text) {
         return paths(List.of(text)).get(0);
     }
 
     /** As {@link #path}. All paths are parsed before the first name is looked up. */
     List<IpfsPath> paths(List<String> texts) {
+        return paths(texts, node.denylist());
+    }
+
+    /** As {@link #paths}, for commands that list or remove pins, which has to work for blocked content too. */
+    List<IpfsPath> pathsOfPins(List<String> texts) {
+        return paths(texts, Denylist.NONE);
+    }
+
+    private List<IpfsPath> paths(List<String> texts, Denylist denylist) {
         return texts.stream().map(PathArgument::parse).toList().stream()
-                .map(path ->
-                        path.namespace() == IpfsPath.Namespace.IPNS ? resolveName(path, ResolveOptions.DEFAULT) : path)
+                .map(path -> resolveName(path, ResolveOptions.DEFAULT, denylist))
                 .toList();
     }
 
-    /** Resolves a name within this call's deadline. Every failure has status 500, as in Kubo. */
+    /** Resolves a name within this call's deadline. A failed lookup has status 500, as in Kubo. */
     IpfsPath resolveName(IpfsPath path, ResolveOptions options) {
+        return resolveName(path, options, node.denylist());
+    }
+
+    private IpfsPath resolveName(IpfsPath path, ResolveOptions options, Denylist denylist) {
+        denylist.check(path);
+        if (path.namespace() != IpfsPath.Namespace.IPNS) {
+            return path;
+        }
         NameResolver resolver = node.names();
+        ResolvedName resolved;
         try {
-            return EmbeddedNode.await(resolver.resolve(path, options), deadline).path();
+            resolved = EmbeddedNode.await(resolver.resolve(path, options), deadline);
         } catch (ClusterException e) {
             throw new KuboApiException(e.getMessage(), e);
         }
+        resolved.chain().forEach(denylist::check);
+        denylist.check(resolved.path());
+        return resolved.path();
     }
 
     /** The first file of the body, of which at most {@code maxBytes} and one more are read. */

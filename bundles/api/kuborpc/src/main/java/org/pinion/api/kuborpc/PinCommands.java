@@ -223,7 +223,7 @@ final class PinCommands {
         CidText cids = call.cids();
         List<Cid> roots;
         try (BlockFetcher blocks = call.blocks(node)) {
-            roots = PathArgument.resolve(call.paths(call.args("ipfs-path")), blocks);
+            roots = PathArgument.resolve(call.pathsOfPins(call.args("ipfs-path")), blocks);
         }
         for (Cid root : roots) {
             boolean whole = recorded(root, true, call) == IpfsPinStatus.RECURSIVE;
@@ -248,7 +248,7 @@ final class PinCommands {
         }
         CidText cids = call.cids();
         try (BlockFetcher blocks = call.blocks(node)) {
-            Cid from = PathArgument.resolve(call.path(args.get(0)), blocks);
+            Cid from = PathArgument.resolve(call.pathsOfPins(args.subList(0, 1)).get(0), blocks);
             Cid to = PathArgument.resolve(call.path(args.get(1)), blocks);
             if (recorded(from, true, call) != IpfsPinStatus.RECURSIVE) {
                 throw new KuboApiException("'from' cid was not recursively pinned already");

@@ -54,7 +54,7 @@ final class PinListing {
         } else {
             List<Cid> wanted;
             try (BlockFetcher blocks = call.blocks(node)) {
-                wanted = PathArgument.resolve(call.paths(call.anyArgs()), blocks);
+                wanted = PathArgument.resolve(call.pathsOfPins(call.anyArgs()), blocks);
             }
             List<String> types = new ArrayList<>();
             for (int i = 0; i < wanted.size(); i++) {

@@ -54,7 +54,7 @@ final class RefCommands {
             IpfsPath given = PathArgument.parse(call.arg("name"));
             boolean named = given.namespace() == IpfsPath.Namespace.IPNS;
             boolean recursive = call.flag("recursive", true);
-            IpfsPath path = named ? call.resolveName(given, new ResolveOptions(recursive, true)) : given;
+            IpfsPath path = call.resolveName(given, new ResolveOptions(recursive, true));
             if (named && !recursive) {
                 Reply.single(call, KuboJson.object("Path", path.toString()));
                 return;

@@ -133,7 +133,7 @@ class RpcOptionsTest {
         assertThat(node.call("commands")).contains("\"findprovs\"").doesNotContain("shutdown", "pubsub");
         assertThat(node.call("commands?encoding=text").lines())
                 .contains("ipfs", "ipfs files", "ipfs files stat", "ipfs stats bw", "ipfs commands")
-                .doesNotContain("ipfs files write", "ipfs name");
+                .doesNotContain("ipfs files write", "ipfs key rotate");
     }
 
     @ParameterizedTest

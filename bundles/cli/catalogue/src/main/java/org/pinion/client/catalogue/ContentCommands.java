@@ -38,8 +38,8 @@ import org.pinion.spi.flow.Cursor;
 /** The commands {@code ls}, {@code cat} and {@code get}. */
 final class ContentCommands {
     private static final String TARGETS = """
-            The target is a CID, /ipfs/CID, ipfs://CID or the name of a pin, optionally followed by a path. The \
-            peer need not hold a copy. Pinion peers only.
+            The target is a CID, /ipfs/CID, ipfs://CID, /ipns/NAME or the name of a pin, optionally followed by a \
+            path. The peer need not hold a copy. Pinion peers only.
             """;
 
     private static final Option BLOCK_TIMEOUT =

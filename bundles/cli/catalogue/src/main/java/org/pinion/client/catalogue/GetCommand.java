@@ -102,7 +102,7 @@ final class GetCommand {
     /** The last name of the target as the user typed it, so that neither the peer nor the content chooses the path. */
     private String defaultName(ContentEntry root) {
         String name = target.replaceFirst("/+$", "");
-        if (name.startsWith("ipfs://")) {
+        if (name.startsWith("ipfs://") || name.startsWith("ipns://")) {
             name = URLDecoder.decode(name.replaceFirst("(?s)[?#].*", "").replace("+", "%2B"), StandardCharsets.UTF_8);
         }
         name = name.substring(name.lastIndexOf('/') + 1);

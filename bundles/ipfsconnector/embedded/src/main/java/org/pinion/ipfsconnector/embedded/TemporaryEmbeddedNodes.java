@@ -29,6 +29,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchanges;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.Routings;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsnode.TemporaryNodes;
@@ -55,7 +56,11 @@ public final class TemporaryEmbeddedNodes implements TemporaryNodes {
                 new IpfsNetwork.Options(List.of(), List.of(), withoutGateways, false),
                 folder.resolve("key"),
                 new IpfsNetwork.Parts(
-                        load(HostFactory.class), load(BlockExchanges.class), load(Routings.class), executors),
+                        load(HostFactory.class),
+                        load(BlockExchanges.class),
+                        load(Routings.class),
+                        executors,
+                        () -> Denylist.NONE),
                 () -> null);
         network.connect(Stream.concat(settings.neighbours().stream(), settings.peers().stream())
                 .toList());
