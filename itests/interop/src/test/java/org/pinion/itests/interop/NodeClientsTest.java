@@ -15,7 +15,6 @@ package org.pinion.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,24 +23,18 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.NodePackages;
-import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Programs of others for Node, where it is there: the pinning service's compliance suite, and Kubo's JavaScript client. */
 class NodeClientsTest {
-    private static final int CANNOT_BE_FETCHED = 69;
-
     @TempDir
     static Path folder;
 
@@ -83,37 +76,7 @@ class NodeClientsTest {
 
     @Test
     void thePinningServicePassesThePublicComplianceSuite() throws IOException, InterruptedException {
-        Path kubo = Binaries.kubo();
-        Path work = Files.createDirectories(folder.resolve("compliance"));
-        Path script = work.resolve("pinning-compliance.sh");
-        try (InputStream in = NodeClientsTest.class.getResourceAsStream("/node/pinning-compliance.sh")) {
-            Files.write(script, in.readAllBytes());
-        }
-        Program.Result result = Program.run(
-                Map.of("KUBO_BINARY", kubo.toString(), "IPFS_TELEMETRY", "off"),
-                work,
-                InputStream.nullInputStream(),
-                List.of("bash", script.toString(), work.toString(), "http://127.0.0.1:" + service, token()));
-        NodePackages.skipIf(
-                "the pinning service's compliance suite",
-                result.exitCode() == CANNOT_BE_FETCHED ? "npm cannot fetch it" : "");
-        JsonNode report =
-                Member.JSON.readTree(work.resolve("docs/127.0.0.1.json").toFile());
-        assertThat(report.path("failed").asInt(-1))
-                .as(result.out() + result.err() + reports(work))
-                .isZero();
-        assertThat(report.path("passed").asInt()).isPositive();
-    }
-
-    private static String reports(Path work) throws IOException {
-        StringBuilder text = new StringBuilder();
-        try (var files = Files.list(work.resolve("docs"))) {
-            for (Path file :
-                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                text.append(Files.readString(file));
-            }
-        }
-        return text.toString();
+        ComplianceSuite.assertPasses(folder.resolve("compliance"), service, token());
     }
 
     private static String token() throws IOException, InterruptedException {

@@ -28,6 +28,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
@@ -133,14 +134,20 @@ final class BulkChanges {
         boolean keepsMode = !(entry.hasMode() || hasMode) || given.options().mode() == PinMode.DIRECT;
         PinMerge merge = new PinMerge(Set.of(), keepsMode);
         Pin merged = stored == null ? given : Pin.of(cid, merge.apply(given.options(), stored.options()));
-        if (stored != null && merged.options().equals(stored.options())) {
+        boolean isSame = stored != null && merged.options().equals(stored.options());
+        if (stored != null && isSame && (dryRun || isOperatorsAlone(stored))) {
             return CompletableFuture.completedFuture(new Outcome(stored, Change.UNCHANGED));
         }
         return dryRun
                 ? preview(merged).thenApply(pin -> new Outcome(pin, change))
                 : services.merger
                         .call(caller, pins -> pins.merge(given, merge))
-                        .thenApply(result -> new Outcome(result.pin(), change));
+                        .thenApply(result -> new Outcome(result.pin(), isSame ? Change.UNCHANGED : change));
+    }
+
+    /** Any other pin may be held by somebody else's request, and would end with it unless the caller's own is written. */
+    private boolean isOperatorsAlone(Pin stored) {
+        return CallerPart.isOperator(caller) && !stored.options().metadata().containsKey(RequestedPins.METADATA_KEY);
     }
 
     /** Allocating blocks checks the options and finds peers as a pin does, but writes nothing. */

@@ -175,6 +175,9 @@ public final class PinImport implements AutoCloseable {
                     source.create(pin, pin.options(settings.options()), cluster);
                 }
             } else {
+                if (!settings.dryRun()) {
+                    cluster.retain(existing);
+                }
                 Arrival arrival = cluster.arrival(pin.cid());
                 // A direct pin keeps one block of what the source keeps whole.
                 boolean deepen = existing.type() == PinType.DATA

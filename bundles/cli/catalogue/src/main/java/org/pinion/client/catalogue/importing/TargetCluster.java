@@ -13,9 +13,11 @@
  */
 package org.pinion.client.catalogue.importing;
 
+import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,10 +29,13 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.BulkResult;
 import org.pinion.client.ClusterClient;
+import org.pinion.client.ListCalls;
+import org.pinion.client.ListResult;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
@@ -110,6 +115,26 @@ final class TargetCluster {
             }
             retrying(() -> pinWithBody(Pin.of(cid, options)));
         }
+    }
+
+    /** A pin that users have requested ends with their requests, so the caller pins it too, with the options that it has. */
+    void retain(Pin existing) {
+        if (existing.options().metadata().containsKey(RequestedPins.METADATA_KEY)) {
+            retrying(() -> merge(existing.cid()));
+        }
+    }
+
+    private Cid merge(Cid cid) {
+        InputStream list = new ByteArrayInputStream((cid + "\n").getBytes(StandardCharsets.US_ASCII));
+        try (Cursor<ListResult> results =
+                client.lists().pin(new ListCalls.Request(list, "", false, Runnable::run), PinOptions.NONE, null)) {
+            for (ListResult result = results.next(); result != null; result = results.next()) {
+                if (result instanceof ListResult.Failure failure) {
+                    throw failure.error();
+                }
+            }
+        }
+        return cid;
     }
 
     /** Many origins or much metadata do not fit into a request line. */
