@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Denylists of content that the peer refuses. */
+/** Reads denylists from files and from the cluster records, and matches CIDs and paths against them. Other bundles enforce them. */
 @NullMarked
 package org.pinion.denylist;
 

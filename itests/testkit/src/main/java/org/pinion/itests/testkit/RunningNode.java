@@ -35,6 +35,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +111,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     /** By default nothing listens there, so that no test asks the DNS servers of the machine. */
     private String dnsServer = "/ip4/127.0.0.1/udp/" + TestPeer.freePort();
 
+    private final TestServices services = new TestServices();
     private int rpcPort;
     private int gatewayPort;
 
@@ -146,7 +148,6 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         opened.push((AutoCloseable) executors);
         OpenDatastore store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
         opened.push(store);
-        TestServices services = new TestServices();
         services.put(Datastore.class, store);
         references.addAll(List.of(services.context(), executors, new TestFolder(folder), new NoSecrets()));
         references.addAll(List.of(load(HostFactory.class), load(BlockExchanges.class), load(Routings.class)));
@@ -174,9 +175,9 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         publish(services, NameResolver.class);
         publish(services, IpnsRouting.class);
         references.add(construct("org.pinion.api.server.SectionReader", Map.of()));
-        rpcPort = serve("org.pinion.api.kuborpc.KuboRpcApi", "api.kuborpc", "listen.multiaddress");
+        rpcPort = serve("org.pinion.api.kuborpc.KuboRpcApi", "api.kuborpc", "listen.multiaddress", Map.of());
         if (withGateway) {
-            gatewayPort = serve("org.pinion.api.gateway.GatewayApi", "api.gateway", "http.listen.multiaddress");
+            gatewayPort = openGateway(Map.of());
         }
     }
 
@@ -200,12 +201,12 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
-    private int serve(String component, String section, String listenKey) throws ReflectiveOperationException {
+    private int serve(String component, String section, String listenKey, Map<String, Object> properties) throws ReflectiveOperationException {
         // Not port 0, because the RPC API derives its own origin from the configured address.
         int port = TestPeer.freePort();
-        Object api =
-                activate(component, TestSection.of(section, Map.of(listenKey, new String[] {"/ip4/127.0.0.1/tcp/" + port
-                })));
+        Map<String, Object> given = new HashMap<>(properties);
+        given.put(listenKey, new String[] {"/ip4/127.0.0.1/tcp/" + port});
+        Object api = activate(component, TestSection.of(section, given));
         closeLater(Class.forName("org.pinion.api.server.ApiServer")
                 .getMethod("open", HttpApi.class, InstantSource.class)
                 .invoke(null, api, reference(Executors.class).clock()));
@@ -246,6 +247,16 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
 
     private static <T> T load(Class<T> type) {
         return ServiceLoader.load(type).findFirst().orElseThrow();
+    }
+
+    /** The services that the node and its APIs see, to which a test can add. */
+    public TestServices services() {
+        return services;
+    }
+
+    /** Starts a further gateway with some properties of its section, and returns its port. */
+    public int openGateway(Map<String, Object> properties) throws ReflectiveOperationException {
+        return serve("org.pinion.api.gateway.GatewayApi", "api.gateway", "http.listen.multiaddress", properties);
     }
 
     public int rpcPort() {

@@ -177,6 +177,8 @@ public final class GatewayApi implements HttpApi {
         if (method.equals("CONNECT")) {
             // A client that uses the gateway as its proxy then sends its requests on this connection. Nothing is
             // forwarded.
+            // Without a length, the server would end a chunked body there.
+            exchange.header("Content-Length", "0");
             return exchange.write(ByteBuffer.allocate(0));
         }
         if (!method.equals("GET") && !method.equals("HEAD") && !DelegatedIpnsRequest.isPut(exchange)) {

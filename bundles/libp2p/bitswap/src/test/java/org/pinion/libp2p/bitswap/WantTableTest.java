@@ -83,6 +83,24 @@ class WantTableTest {
     }
 
     @Test
+    void aRestrictedWantReachesOtherPeersOnlyOnceAnotherCallerWantsTheBlock() {
+        connect(A, B);
+        table.add(cid(1), null, A::equals, now);
+        table.onDontHave(A, hash(1), now);
+        connect(C);
+        table.prefer(C);
+        advance(WantTable.REPEAT.plusSeconds(1));
+        table.tick(now);
+        assertThat(sent(A)).isNotEmpty();
+        assertThat(sent(B)).isEmpty();
+        assertThat(sent(C)).isEmpty();
+
+        want(1);
+        table.tick(now);
+        assertThat(sent(B)).hasSize(1);
+    }
+
+    @Test
     void preferredPeersAreAskedAtOnceInACrowd() {
         crowd(600);
         connect(A, B);

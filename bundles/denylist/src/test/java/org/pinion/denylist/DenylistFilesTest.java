@@ -1,0 +1,187 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.denylist;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.dag.ipns.IpnsNames;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Hashes;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
+import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.spi.records.ClusterRecords;
+
+/** The rules of files and of the cluster, as a running peer applies them. */
+class DenylistFilesTest {
+    private static final Cid A = Cid.v0(Multihash.sha256("a".getBytes(UTF_8)));
+    private static final Cid B = Cid.v0(Multihash.sha256("b".getBytes(UTF_8)));
+    private static final PeerId KEY = PeerId.ofBytes(Multihash.sha256("key".getBytes(UTF_8)).bytes());
+
+    @TempDir
+    Path folder;
+
+    private final ManualExecutors executors = new ManualExecutors();
+    private final TestServices services = new TestServices();
+
+    private ClusterRules cluster() {
+        return new ClusterRules(services.part(ClusterRecords.class), folder.resolve(".copy"));
+    }
+
+    private LiveRules start() {
+        return new LiveRules(new DenylistFiles(List.of(folder)), cluster(), executors);
+    }
+
+    private RuleSet current(LiveRules rules) {
+        executors.advance(Duration.ofSeconds(1));
+        return rules.get();
+    }
+
+    private static String fill(String text) {
+        return text.replace("$A1", A.toV1().toString())
+                .replace("$A", A.toString())
+                .replace("$B", B.toString())
+                .replace("$K36", IpnsNames.text(KEY))
+                .replace("$K", KEY.toString())
+                .replace(';', '\n');
+    }
+
+    private RuleSet read(String text) throws IOException {
+        Files.writeString(folder.resolve("a.deny"), fill(text));
+        return start().get();
+    }
+
+    private static boolean blocks(RuleSet rules, String path) {
+        return rules.blocks(IpfsPath.parse(fill(path)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock = """
+            /ipfs/$A                         | /ipfs/$A1/x            | /ipfs/$B
+            /ipfs/$A/a/                      | /ipfs/$A1/a            | /ipfs/$A/a/b
+            /ipfs/$A/a%20b+c hint=1          | /ipfs/$A/a b+c         | /ipfs/$A
+            /ipfs/$A/ab/*                    | /ipfs/$A/abc/d         | /ipfs/$A/a
+            /ipfs/$A/*                       | /ipfs/$A               | /ipfs/$B
+            /ipfs/$A/a*;!/ipfs/$A/ab         | /ipfs/$A/abc           | /ipfs/$A/ab
+            !/ipfs/$A/ab;/ipfs/$A/a*         | /ipfs/$A/ab            | /ipfs/$A/b
+            /ipfs/$A;/ipfs/$B;!/ipfs/$B      | /ipfs/$A               | /ipfs/$B
+            /ipns/Example.org                | /ipns/example.ORG./x   | /ipns/www.example.org
+            /ipns/$K/a                       | /ipns/$K36/a           | /ipfs/$K/a
+            /secret                          | /ipfs/$B/secret        | /ipfs/$B/a/secret
+            version: 1;name: x;---;/ipfs/$A  | /ipfs/$A               | /ipfs/$B
+            """)
+    void aRuleBlocksItsPathsAndNoOthers(String list, String blocked, String allowed) throws IOException {
+        RuleSet rules = read(list);
+
+        assertThat(blocks(rules, allowed)).isFalse();
+        assertThat(blocks(rules, blocked)).isTrue();
+        assertThat(rules.lists().get(0).faults()).isEmpty();
+    }
+
+    @Test
+    void doubleHashesMatchInBothFormsAndUnderOtherCodecs() throws IOException {
+        RuleSet rules = read("//" + Hashes.sum(0x1e, (B + "/x").getBytes(UTF_8)).base58()
+                + ";//" + Multihash.sha256("/ipns/a.example".getBytes(UTF_8)).base58()
+                + ";//" + HexFormat.of().formatHex(Multihash.sha256((A.toV1() + "/").getBytes(UTF_8)).digest()));
+
+        assertThat(rules.blocks(A)).isTrue();
+        assertThat(rules.blocks(Cid.v1(Cid.RAW, A.multihash()))).isTrue();
+        assertThat(rules.blocks(B)).isFalse();
+        assertThat(blocks(rules, "/ipfs/$B/x")).isTrue();
+        assertThat(blocks(rules, "/ipns/a.example/x")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileAsWindowsSavesItIsRead(String charset) throws IOException {
+        Files.write(folder.resolve("a.deny"), fill("\uFEFF/ipfs/$A\r;# note\r;/ipfs/$B").getBytes(charset));
+        RuleSet rules = start().get();
+
+        assertThat(List.of(A, B)).allMatch(rules::blocks);
+        assertThat(rules.lists().get(0).faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock = """
+            $B                                                    | must begin with /ipfs/
+            /ipsf/$B                                              | must begin with /ipfs/
+            /ipfs/Qmnone                                          | valid CID
+            /ipfs/$B/100%                                         | %25
+            /ipfs/$B/my file                                      | %20
+            //xyz                                                 | base58 multihash
+            /ipfs/QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn  | empty
+            /ipfs/QmbFMke1KXqnYyBBWxB74N4c5SBnJMVAiMNRcGu6x1AwQH  | empty
+            """)
+    void aBrokenLineIsReportedAndTheRestApplies(String line, String reason) throws IOException {
+        RuleSet rules = read("name: x;---;" + line + ";/ipfs/$A");
+
+        assertThat(rules.blocks(A)).isTrue();
+        assertThat(rules.lists().get(0).faults()).singleElement().asString().contains("a.deny:3: ", reason);
+    }
+
+    @Test
+    void changedFilesApplyInTheOrderOfTheirNamesAndABrokenHeaderKeepsTheRules() throws IOException {
+        LiveRules rules = start();
+        assertThat(current(rules).isEmpty()).isTrue();
+
+        Files.writeString(folder.resolve("a.deny"), fill("/ipfs/$A;/ipfs/$B"));
+        Files.writeString(folder.resolve("b.deny"), fill("!/ipfs/$B"));
+        assertThat(List.of(A, B)).filteredOn(current(rules)::blocks).containsExactly(A);
+
+        Files.writeString(folder.resolve("a.deny"), fill("version: 2;---"));
+        Files.delete(folder.resolve("b.deny"));
+        assertThat(List.of(A, B)).allMatch(current(rules)::blocks);
+        assertThat(current(rules).lists().get(0).faults()).singleElement().asString().contains("a.deny:1", "still apply");
+
+        Files.move(folder.resolve("a.deny"), folder.resolve("a.deny.txt"));
+        assertThat(current(rules).isEmpty()).isTrue();
+        assertThat(current(rules).lists().get(0).faults()).singleElement().asString().contains("extension .deny");
+    }
+
+    @Test
+    void aRuleOfTheClusterOverridesFilesAndAppliesBeforeTheRecordsAreAvailable() throws IOException {
+        Files.writeString(folder.resolve("z.deny"), fill("!/ipfs/$A"));
+        services.put(ClusterRecords.class, new MemoryClusterRecords());
+        String rule = "/ipfs/" + A;
+        cluster().add(DenyRule.parse(rule), new ClusterRules.Entry(rule, "", "a b")).toCompletableFuture().join();
+        assertThat(current(start()).blocks(A)).isTrue();
+        assertThat(cluster().contains(DenyRule.parse("/ipfs/" + A.toV1() + "/"))).isTrue();
+
+        services.remove(ClusterRecords.class);
+        LiveRules restarted = start();
+        assertThat(current(restarted).blocks(A)).isTrue();
+
+        services.put(ClusterRecords.class, new MemoryClusterRecords());
+        assertThat(current(restarted).blocks(A)).isFalse();
+    }
+}
