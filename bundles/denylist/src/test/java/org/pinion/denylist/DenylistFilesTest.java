@@ -42,7 +42,8 @@ import org.pinion.spi.records.ClusterRecords;
 class DenylistFilesTest {
     private static final Cid A = Cid.v0(Multihash.sha256("a".getBytes(UTF_8)));
     private static final Cid B = Cid.v0(Multihash.sha256("b".getBytes(UTF_8)));
-    private static final PeerId KEY = PeerId.ofBytes(Multihash.sha256("key".getBytes(UTF_8)).bytes());
+    private static final PeerId KEY =
+            PeerId.ofBytes(Multihash.sha256("key".getBytes(UTF_8)).bytes());
 
     @TempDir
     Path folder;
@@ -82,9 +83,7 @@ class DenylistFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             /ipfs/$A                         | /ipfs/$A1/x            | /ipfs/$B
             /ipfs/$A/a/                      | /ipfs/$A1/a            | /ipfs/$A/a/b
             /ipfs/$A/a%20b+c hint=1          | /ipfs/$A/a b+c         | /ipfs/$A
@@ -110,7 +109,10 @@ class DenylistFilesTest {
     void doubleHashesMatchInBothFormsAndUnderOtherCodecs() throws IOException {
         RuleSet rules = read("//" + Hashes.sum(0x1e, (B + "/x").getBytes(UTF_8)).base58()
                 + ";//" + Multihash.sha256("/ipns/a.example".getBytes(UTF_8)).base58()
-                + ";//" + HexFormat.of().formatHex(Multihash.sha256((A.toV1() + "/").getBytes(UTF_8)).digest()));
+                + ";//"
+                + HexFormat.of()
+                        .formatHex(Multihash.sha256((A.toV1() + "/").getBytes(UTF_8))
+                                .digest()));
 
         assertThat(rules.blocks(A)).isTrue();
         assertThat(rules.blocks(Cid.v1(Cid.RAW, A.multihash()))).isTrue();
@@ -122,7 +124,9 @@ class DenylistFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void aFileAsWindowsSavesItIsRead(String charset) throws IOException {
-        Files.write(folder.resolve("a.deny"), fill("\uFEFF/ipfs/$A\r;# note\r;/ipfs/$B").getBytes(charset));
+        Files.write(
+                folder.resolve("a.deny"),
+                fill("\uFEFF/ipfs/$A\r;# note\r;/ipfs/$B").getBytes(charset));
         RuleSet rules = start().get();
 
         assertThat(List.of(A, B)).allMatch(rules::blocks);
@@ -130,9 +134,7 @@ class DenylistFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             $B                                                    | must begin with /ipfs/
             /ipsf/$B                                              | must begin with /ipfs/
             /ipfs/Qmnone                                          | valid CID
@@ -161,11 +163,17 @@ class DenylistFilesTest {
         Files.writeString(folder.resolve("a.deny"), fill("version: 2;---"));
         Files.delete(folder.resolve("b.deny"));
         assertThat(List.of(A, B)).allMatch(current(rules)::blocks);
-        assertThat(current(rules).lists().get(0).faults()).singleElement().asString().contains("a.deny:1", "still apply");
+        assertThat(current(rules).lists().get(0).faults())
+                .singleElement()
+                .asString()
+                .contains("a.deny:1", "still apply");
 
         Files.move(folder.resolve("a.deny"), folder.resolve("a.deny.txt"));
         assertThat(current(rules).isEmpty()).isTrue();
-        assertThat(current(rules).lists().get(0).faults()).singleElement().asString().contains("extension .deny");
+        assertThat(current(rules).lists().get(0).faults())
+                .singleElement()
+                .asString()
+                .contains("extension .deny");
     }
 
     @Test
@@ -173,9 +181,13 @@ class DenylistFilesTest {
         Files.writeString(folder.resolve("z.deny"), fill("!/ipfs/$A"));
         services.put(ClusterRecords.class, new MemoryClusterRecords());
         String rule = "/ipfs/" + A;
-        cluster().add(DenyRule.parse(rule), new ClusterRules.Entry(rule, "", "a b")).toCompletableFuture().join();
+        cluster()
+                .add(DenyRule.parse(rule), new ClusterRules.Entry(rule, "", "a b"))
+                .toCompletableFuture()
+                .join();
         assertThat(current(start()).blocks(A)).isTrue();
-        assertThat(cluster().contains(DenyRule.parse("/ipfs/" + A.toV1() + "/"))).isTrue();
+        assertThat(cluster().contains(DenyRule.parse("/ipfs/" + A.toV1() + "/")))
+                .isTrue();
 
         services.remove(ClusterRecords.class);
         LiveRules restarted = start();

@@ -101,7 +101,8 @@ class ExposedGatewayTest {
         Path site = Files.createDirectories(folder.resolve(name));
         Files.writeString(site.resolve("a.txt"), a);
         Files.writeString(site.resolve("b.txt"), b);
-        String root = holder.ctl("add", "-rQ", "--rmin", "1", "--rmax", "1", "--allocations", holder.id(), site.toString())
+        String root = holder.ctl(
+                        "add", "-rQ", "--rmin", "1", "--rmax", "1", "--allocations", holder.id(), site.toString())
                 .expectSuccess()
                 .strip();
         cluster.awaitStatus(front, root, "pinned", 1);
@@ -110,7 +111,10 @@ class ExposedGatewayTest {
     }
 
     private static String child(String root, String name) throws IOException, InterruptedException {
-        return new ObjectMapper().readTree(holder.get("/content/stat?path=" + root + "/" + name).body()).path("cid").asText();
+        return new ObjectMapper()
+                .readTree(holder.get("/content/stat?path=" + root + "/" + name).body())
+                .path("cid")
+                .asText();
     }
 
     @Test
@@ -127,9 +131,13 @@ class ExposedGatewayTest {
 
         assertThat(get("/ipfs/" + file).body()).isEqualTo("small");
         assertThat(get("/ipfs/" + root + "/b.txt").body().equals(large)).isTrue();
-        assertThat(RawResponse.get(GATEWAY, Cid.parse(root).toV1() + ".ipfs.localhost", "/a.txt").body()).isEqualTo("small");
-        assertThat(rpc(front, "refs/local")).doesNotContain(Cid.v1(Cid.RAW, Cid.parse(file).multihash()).toString());
-        for (String foreign : List.of("/ipfs/" + RunningNode.NOBODY_HAS, "/ipfs/bafkqablmmf2gk4q", "/ipns/example.test")) {
+        assertThat(RawResponse.get(GATEWAY, Cid.parse(root).toV1() + ".ipfs.localhost", "/a.txt")
+                        .body())
+                .isEqualTo("small");
+        assertThat(rpc(front, "refs/local"))
+                .doesNotContain(Cid.v1(Cid.RAW, Cid.parse(file).multihash()).toString());
+        for (String foreign :
+                List.of("/ipfs/" + RunningNode.NOBODY_HAS, "/ipfs/bafkqablmmf2gk4q", "/ipns/example.test")) {
             assertThat(get(foreign).status()).as(foreign).isEqualTo(404);
         }
         assertThat(get("/routing/v1/providers/" + root).status()).isEqualTo(403);
@@ -145,15 +153,21 @@ class ExposedGatewayTest {
         String file = child(root, "a.txt");
         String etag = get("/ipfs/" + root + "/a.txt").header("Etag");
 
-        assertThat(front.ctl("block", "add", "--reason", "a test", file).expectSuccess()).contains("blocked /ipfs/" + file);
+        assertThat(front.ctl("block", "add", "--reason", "a test", file).expectSuccess())
+                .contains("blocked /ipfs/" + file);
         for (String path : List.of(file, root + "/a.txt", root + "?format=tar", root + "?format=car")) {
-            assertThat(get("/ipfs/" + path, "If-None-Match: " + etag).status()).as(path).isEqualTo(410);
+            assertThat(get("/ipfs/" + path, "If-None-Match: " + etag).status())
+                    .as(path)
+                    .isEqualTo(410);
         }
         assertThat(get("/ipfs/" + root + "/b.txt").body()).isEqualTo("harmless");
-        await("the holder has the rule", () -> holder.get("/content/cat?path=" + file).status() == 410);
+        await(
+                "the holder has the rule",
+                () -> holder.get("/content/cat?path=" + file).status() == 410);
         assertThat(holder.ctl("block", "ls").expectSuccess()).contains(file, "a test");
         assertThat(holder.ctl("pin", "add", file).err()).contains(Denylist.REFUSAL);
-        assertThat(holder.ctl("add", folder.resolve("blocked/a.txt").toString()).err()).contains(Denylist.REFUSAL);
+        assertThat(holder.ctl("add", folder.resolve("blocked/a.txt").toString()).err())
+                .contains(Denylist.REFUSAL);
         assertThat(rpc(holder, "cat?arg=" + file)).contains(Denylist.REFUSAL);
         assertThat(rpc(holder, "pin/ls")).contains(root, file);
         holder.ctl("ipfs", "gc").expectSuccess();
@@ -167,12 +181,16 @@ class ExposedGatewayTest {
     void aFileOfOnePeerStopsItsBitswapAndAPathRuleAppliesToArchives() throws Exception {
         String root = addSite("files", "withheld", "offered");
         String file = child(root, "a.txt");
-        Path list = Files.createDirectories(holder.folder().resolve("denylists")).resolve("test.deny");
+        Path list =
+                Files.createDirectories(holder.folder().resolve("denylists")).resolve("test.deny");
         Files.writeString(list, "/ipfs/" + file + "\r\nnonsense");
         assertThat(holder.ctl("block", "status").expectSuccess()).contains("test.deny:2: ");
         assertThat(holder.ctl("block", "check", file).expectSuccess()).contains("is blocked by " + list + ":1");
 
-        String node = new ObjectMapper().readTree(rpc(holder, "id")).at("/Addresses/0").asText();
+        String node = new ObjectMapper()
+                .readTree(rpc(holder, "id"))
+                .at("/Addresses/0")
+                .asText();
         assertThat(rpc(front, "swarm/connect?arg=" + node)).contains("success");
         assertThat(rpc(front, "cat?arg=" + root + "/b.txt")).isEqualTo("offered");
         assertThat(rpc(front, "cat?timeout=1s&arg=" + file)).contains("deadline exceeded");

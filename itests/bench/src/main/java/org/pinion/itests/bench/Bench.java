@@ -40,6 +40,7 @@ public final class Bench {
     private static final List<String> PARTS = List.of(
             "content",
             "get",
+            "sites",
             "small",
             "pins",
             "large",
@@ -116,6 +117,7 @@ public final class Bench {
         switch (part) {
             case "content" -> new ContentBench(folder.resolve("content")).run(table);
             case "get" -> new GetBench(folder.resolve("get"), table).run();
+            case "sites" -> new SiteBench(folder.resolve("sites"), table).run();
             case "small" -> small();
             case "pins" -> new PinBench(folder.resolve("pins"), table).run();
             case "large" -> large();

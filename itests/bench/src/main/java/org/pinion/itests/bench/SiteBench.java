@@ -67,13 +67,18 @@ final class SiteBench {
     void run() throws Exception {
         int port = TestPeer.freePort();
         try (TestPeer peer = new TestPeer("ours", folder.resolve("ours"))
-                .initUnhurried(TestCluster.SECRET, json -> json.withObject("/api/gateway")
-                        .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port)
-                        .put("scope", "cluster"))) {
+                .initUnhurried(
+                        TestCluster.SECRET,
+                        json -> json.withObject("/api/gateway")
+                                .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port)
+                                .put("scope", "cluster"))) {
             peer.start();
             Bench.awaitQuiet(peer);
             String cid = peer.ctl("add", "-rQ", site.toString()).expectSuccess().strip();
-            String[] printed = peer.ctl("publish", "--name", "site", cid).expectSuccess().strip().split("\\s+", -1);
+            String[] printed = peer.ctl("publish", "--name", "site", cid)
+                    .expectSuccess()
+                    .strip()
+                    .split("\\s+", -1);
             String gateway = "http://127.0.0.1:" + port;
             compareNames("", gateway + "/ipfs/" + cid, gateway + printed[printed.length - 1]);
             writeList(cid);
@@ -111,7 +116,8 @@ final class SiteBench {
     }
 
     private void compareLists(TestPeer peer, String url) throws IOException {
-        Path active = Files.createDirectories(peer.folder().resolve("denylists")).resolve("long.deny");
+        Path active =
+                Files.createDirectories(peer.folder().resolve("denylists")).resolve("long.deny");
         double before = ProcessUse.megabytes(peer.pid(), "VmRSS");
         List<Double> without = new ArrayList<>();
         List<Double> with = new ArrayList<>();
@@ -122,7 +128,10 @@ final class SiteBench {
             rate(url, ROUND);
             with.add(rate(url, ROUND));
             if (i == 0) {
-                table.row("memory for a denylist of " + RULES + " rules (VmRSS)", "MB", ProcessUse.megabytes(peer.pid(), "VmRSS") - before);
+                table.row(
+                        "memory for a denylist of " + RULES + " rules (VmRSS)",
+                        "MB",
+                        ProcessUse.megabytes(peer.pid(), "VmRSS") - before);
             }
             Files.delete(active);
             awaitStatus(url, 404);
@@ -135,10 +144,13 @@ final class SiteBench {
         int port = TestPeer.freePort();
         Path home = folder.resolve("kubo");
         try (KuboNode kubo = new KuboNode(
-                        program, home, config -> config.withObject("/Addresses").put("Gateway", "/ip4/127.0.0.1/tcp/" + port))
+                        program,
+                        home,
+                        config -> config.withObject("/Addresses").put("Gateway", "/ip4/127.0.0.1/tcp/" + port))
                 .awaitReady()) {
             String cid = kubo.ipfs("add", "-rQ", site.toString()).strip();
-            String name = kubo.ipfs("name", "publish", "--allow-offline", "-Q", cid).strip();
+            String name =
+                    kubo.ipfs("name", "publish", "--allow-offline", "-Q", cid).strip();
             String url = "http://127.0.0.1:" + port + "/ipfs/" + cid;
             compareNames("Kubo: ", url, "http://127.0.0.1:" + port + "/ipns/" + name);
             double before = ProcessUse.megabytes(kubo.pid(), "VmRSS");

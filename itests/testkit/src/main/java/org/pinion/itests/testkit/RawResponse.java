@@ -35,7 +35,8 @@ public record RawResponse(String head, String body) {
             socket.getOutputStream()
                     .write(("GET " + target + " HTTP/1.0\r\nHost: " + host + "\r\n" + more + "\r\n")
                             .getBytes(StandardCharsets.UTF_8));
-            String[] parts = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1).split("\r\n\r\n", 2);
+            String[] parts = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1)
+                    .split("\r\n\r\n", 2);
             return new RawResponse(parts[0], parts[1]);
         }
     }

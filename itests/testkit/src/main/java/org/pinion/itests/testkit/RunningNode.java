@@ -201,7 +201,8 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
-    private int serve(String component, String section, String listenKey, Map<String, Object> properties) throws ReflectiveOperationException {
+    private int serve(String component, String section, String listenKey, Map<String, Object> properties)
+            throws ReflectiveOperationException {
         // Not port 0, because the RPC API derives its own origin from the configured address.
         int port = TestPeer.freePort();
         Map<String, Object> given = new HashMap<>(properties);

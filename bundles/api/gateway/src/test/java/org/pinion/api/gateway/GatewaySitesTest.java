@@ -56,9 +56,12 @@ class GatewaySitesTest {
                 /up /../../index.html 200
                 /gone /404.html 410
                 """);
-        node.services().put(ClusterNames.class, name -> Optional.of(
-                        new ClusterNames.Target("name.example", "/ipfs/" + site, Duration.ofSeconds(77)))
-                .filter(target -> name.equals("blog")));
+        node.services()
+                .put(
+                        ClusterNames.class,
+                        name -> Optional.of(new ClusterNames.Target(
+                                        "name.example", "/ipfs/" + site, Duration.ofSeconds(77)))
+                                .filter(target -> name.equals("blog")));
         port = node.openGateway(Map.of(
                 "subdomain.hosts",
                 new String[] {"gw.example"},
@@ -102,22 +105,31 @@ class GatewaySitesTest {
         assertThat(get("gw.example", path + "?format=raw").body()).isEqualTo("below");
         assertThat(get("blog-example.ipns.gw.example", "/").body()).isEqualTo("home");
 
-        RawResponse proxied = get("inner", "/ipns/my-site.example/", "X-Forwarded-Host: gw.example, inner", "X-Forwarded-Proto: https");
+        RawResponse proxied = get(
+                "inner", "/ipns/my-site.example/", "X-Forwarded-Host: gw.example, inner", "X-Forwarded-Proto: https");
         assertThat(proxied.header("Location")).isEqualTo("https://my--site-example.ipns.gw.example/");
         assertThat(proxied.header("Vary")).contains("X-Forwarded-Host");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a/b", "a@gw.example", "gw.example:1x", "gw.example:99999", "a..b", "<b>", "x.ipfs.localhost", "a.b.ipfs.localhost"})
+    @ValueSource(
+            strings = {
+                "a/b",
+                "a@gw.example",
+                "gw.example:1x",
+                "gw.example:99999",
+                "a..b",
+                "<b>",
+                "x.ipfs.localhost",
+                "a.b.ipfs.localhost"
+            })
     void aMalformedHostIsRefused(String host) throws IOException {
         assertThat(get(host, "/").status()).isEqualTo(400);
         assertThat(get("localhost", "/", "X-Forwarded-Host: " + host).status()).isEqualTo(400);
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             /old/                     | 301 | /new
             /posts/2024/a%20b?from=me | 302 | /a/a%20b?year=2024&from=me
             /strip                    | 301 | /end
@@ -130,7 +142,8 @@ class GatewaySitesTest {
         RawResponse response = get("blog.example", path);
 
         assertThat(response.status()).isEqualTo(status);
-        assertThat(status / 100 == 3 ? response.header("Location") : response.body()).isEqualTo(result);
+        assertThat(status / 100 == 3 ? response.header("Location") : response.body())
+                .isEqualTo(result);
         assertThat(get("localhost", "/ipfs/" + site + path).status()).isEqualTo(404);
     }
 
@@ -152,7 +165,8 @@ class GatewaySitesTest {
                     .write(("CONNECT blog.example:80 HTTP/1.1\r\nHost: blog.example:80\r\n\r\n"
                                     + "GET / HTTP/1.1\r\nHost: blog.example\r\nConnection: close\r\n\r\n")
                             .getBytes(StandardCharsets.US_ASCII));
-            String[] parts = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).split("\r\n\r\n", -1);
+            String[] parts =
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).split("\r\n\r\n", -1);
 
             assertThat(parts).hasSize(3).endsWith("home");
             assertThat(parts[1]).startsWith("HTTP/1.1 200");
@@ -170,14 +184,16 @@ class GatewaySitesTest {
     void requestsBeyondTheLimitGet429AndTheLocalScopeFetchesNothing() throws Exception {
         int single = node.openGateway(Map.of("max.concurrent.requests", 1));
         String missing = "/ipfs/" + RunningNode.NOBODY_HAS;
-        Callable<Integer> waiting = () -> RawResponse.get(single, "localhost", missing).status();
+        Callable<Integer> waiting =
+                () -> RawResponse.get(single, "localhost", missing).status();
         FutureTask<Integer> first = new FutureTask<>(waiting);
         new Thread(first).start();
 
         assertThat(List.of(waiting.call(), first.get())).containsExactlyInAnyOrder(429, 504);
         int local = node.openGateway(Map.of("scope", "local"));
         assertThat(RawResponse.get(local, "localhost", missing).status()).isEqualTo(404);
-        assertThat(RawResponse.get(local, "localhost", "/ipfs/" + site + "/").body()).isEqualTo("home");
+        assertThat(RawResponse.get(local, "localhost", "/ipfs/" + site + "/").body())
+                .isEqualTo("home");
     }
 
     @Test

@@ -108,6 +108,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'unreachable': {title: 'Other networks cannot reach PEER'},
   'ipfs-unreachable': {title: 'Other networks cannot reach the IPFS node of PEER'},
   'api-not-listening': {title: 'An API cannot open its port on PEER', link: SETTINGS},
+  'denylist-invalid': {title: 'A denylist of PEER has a mistake'},
   'endpoint-refused': {title: 'An endpoint was refused on PEER'},
   'roles-not-enforced': {title: 'Some members do not enforce roles', link: PEERS},
   'followers-trusted': {title: 'Followers can write to PEER', link: SETTINGS},
