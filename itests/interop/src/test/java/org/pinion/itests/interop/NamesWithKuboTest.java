@@ -119,6 +119,7 @@ class NamesWithKuboTest {
                 }
                 assertKeysMove(kubo);
                 assertSameResults(theirs);
+                assertResolvesBeside(kubo);
             }
         }
     }
@@ -129,6 +130,22 @@ class NamesWithKuboTest {
             assertThat(ipfs(publisher, "name", "publish", "--key", type, value))
                     .isEqualTo("Published to " + name + ": " + value);
             assertThat(ipfs(resolver, "name", "resolve", "--nocache", name)).isEqualTo(value);
+        }
+    }
+
+    /** A peer without the embedded node gets records through its Kubo. */
+    private void assertResolvesBeside(KuboNode kubo) {
+        try (TestPeer beside = new TestPeer("beside", folder.resolve("beside"))) {
+            beside.init("", json -> {
+                        json.withObject("/ipfs_connector").remove("embedded");
+                        json.withObject("/ipfs_connector/ipfshttp").put("node_multiaddress", kubo.apiAddress());
+                    })
+                    .start();
+            String name = ipfs(ours, "name", "publish", "-Q", "--key", "ed25519", A);
+            assertThat(beside.ctl("cat", "/ipns/" + name).expectSuccess()).isEqualTo("a");
+            assertThat(beside.ctl("cat", "/ipns/" + ipfs(ours, "key", "gen", "unused"))
+                            .toString())
+                    .contains("Kubo found no IPNS record: routing: not found");
         }
     }
 
