@@ -59,6 +59,8 @@ final class TokenBench {
             double pins = Bench.median(
                     3, () -> client.pin(port, CLIENTS, PINS, List.of(port)).acknowledged());
 
+            // The pins have compiled only the path without authentication.
+            callsPerSecond(peer, "auto", tokens);
             List<Double> unchecked = new ArrayList<>();
             List<Double> checked = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
