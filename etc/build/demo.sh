@@ -95,11 +95,12 @@ make_peers() {
                 "$(sed -n 's/.*"id": "\(.*\)".*/\1/p' "$dir/peer$j/identity.json")"
         done >"$dir/peer$i/peerstore"
     done
-    [ "$consensus" = raft ] || return 0
-    # All three begin the cluster together: whoever is there first waits for a second one.
+    # Under raft all three begin the cluster together: whoever is there first waits for a second one. Under crdt the list
+    # replaces "*", so that the peers share the secret that encrypts the keys of names.
     local all
     all=$(sed -n 's/.*"id": \("[^"]*"\).*/\1/p' "$dir"/peer?/identity.json | paste -s -d, -)
-    sed -i.init -e "s#\"init_peerset\": \[\]#\"init_peerset\": [$all]#" "$dir"/peer?/service.json
+    sed -i.init -e "s#\"init_peerset\": \[\]#\"init_peerset\": [$all]#" \
+        -e "/\"trusted_peers\": \[/,/\]/ s#\"\*\"#$all#" "$dir"/peer?/service.json
     rm -f "$dir"/peer?/service.json.init
 }
 
@@ -134,6 +135,7 @@ wait_for() {
 }
 
 answers() { peer_ctl "$1" id >/dev/null; }
+has_names() { peer_ctl 0 name ls >/dev/null; }
 sees_all() { [ "$(peer_ctl "$1" peers ls | grep -c 'Sees 2 other peers')" -eq 3 ]; }
 pinned_on_all() { [ "$(peer_ctl 2 status "$1" | grep -c ': PINNED')" -eq 3 ]; }
 
@@ -180,7 +182,14 @@ say "status, asked at peer2"
 for cid in "${cids[@]}"; do
     peer_ctl 2 status "$cid"
 done
-[ -z "$once" ] || exit 0
+
+say "publishing ${paths[0]} as the name demo"
+wait_for 60 "peer0 publishes names" has_names
+name=$(peer_ctl 0 publish --quiet --ttl 10s --name demo "${cids[0]}")
+echo "$name"
+gateway=$(($(<"$dir/peer0/demo.port") + 18))
+link="http://${name#/ipns/}.ipns.localhost:$gateway/"
+[ -z "$once" ] || { echo "open:  $link" && exit 0; }
 
 say "addresses"
 for i in 0 1 2; do
@@ -191,4 +200,5 @@ echo
 ! grep -q '"webui"' "$dir/peer0/service.json" || echo "see:   http://127.0.0.1:$(<"$dir/peer0/demo.port")/ui in a browser"
 echo "try:   $ctl --host $(api 1) status"
 echo "stop:  ctrl-C; the next ./pinion demo finds these pins again"
+echo "open:  $link"
 wait "${pids[@]}"

@@ -26,8 +26,12 @@
       <artifactId>org.pinion.ipld.dag</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>

@@ -446,6 +446,16 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
     }
 
     /**
+     * Uploads files as {@link #add} does, to another endpoint that responds with lines of the same form.
+     *
+     * @param target as for {@link #request(String, String)}
+     */
+    public void upload(String target, AddSource source, Executor sender, AddOutput output) throws IOException {
+        checkRequestLine("POST", target);
+        http.add(target, source, sender, output);
+    }
+
+    /**
      * Sends a request without a body to an endpoint that has no method here, such as one of a third-party bundle.
      *
      * @param method the HTTP method in upper case
@@ -455,10 +465,20 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
      * @throws IllegalArgumentException if the method or the target contains a character that a request line cannot have
      */
     public InputStream request(String method, String target) {
+        checkRequestLine(method, target);
+        return http.body(method, target);
+    }
+
+    /** As {@link #request(String, String)}, with a small body such as a JSON document. */
+    public InputStream request(String method, String target, byte[] body) {
+        checkRequestLine(method, target);
+        return http.body(method, target, body);
+    }
+
+    private static void checkRequestLine(String method, String target) {
         if (!method.matches("[A-Z]+") || !target.matches("/[!-~]*")) {
             throw new IllegalArgumentException("not a method and a percent-encoded path: " + method + " " + target);
         }
-        return http.body(method, target);
     }
 
     /** Closes all connections: calls that are under way on other threads fail. */

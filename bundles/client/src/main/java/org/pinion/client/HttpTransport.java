@@ -122,7 +122,11 @@ final class HttpTransport implements AutoCloseable {
 
     /** The body of a response as it arrives. */
     InputStream body(String method, String target) {
-        return new ResponseBody(exchange(method, target, null));
+        return body(method, target, null);
+    }
+
+    InputStream body(String method, String target, byte @Nullable [] content) {
+        return new ResponseBody(exchange(method, target, content));
     }
 
     /** A response of any media type; {@code range} is the value of the header {@code Range}, or empty. */

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -102,6 +103,7 @@ final class Admission {
         changes.put(host.get().id(), true);
         String template = templates.get().create(changes, memberAddresses(peer));
         if (usesTrustRecords()) {
+            await(records.get().put(TrustRecord.INVITERS_TABLE, host.get().id().toString(), new byte[0]));
             write(new TrustRecord(peer, true));
         }
         return template;
@@ -145,8 +147,12 @@ final class Admission {
     }
 
     private void write(TrustRecord record) {
+        await(record.writeTo(records.get()));
+    }
+
+    private static void await(CompletionStage<Void> write) {
         try {
-            record.writeTo(records.get()).toCompletableFuture().get(WRITE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            write.toCompletableFuture().get(WRITE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the peer is stopping", e);

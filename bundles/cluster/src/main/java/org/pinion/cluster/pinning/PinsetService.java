@@ -37,6 +37,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
@@ -65,6 +66,7 @@ public final class PinsetService implements Pinset, PinMerger {
     private final PinsetWriter writer;
     private final PinAllocator allocator;
     private final PinMover mover;
+    private final ClaimedPins claimed;
 
     public PinsetService(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
         executors = peer.executors();
@@ -79,6 +81,7 @@ public final class PinsetService implements Pinset, PinMerger {
         this.writer = writer;
         allocator = placement.allocator();
         mover = placement.mover();
+        claimed = new ClaimedPins(peer.part(PinClaims.class));
     }
 
     @Override
@@ -88,12 +91,12 @@ public final class PinsetService implements Pinset, PinMerger {
             Cid source = pin.options().pinUpdate();
             Pin existing = state.get().get(pin.cid()).orElse(null);
             if (source == null || source.equals(pin.cid())) {
-                return pin(pin, existing);
+                return pin(claimed.takenOverUnlessClaimed(pin), existing);
             }
             Pin updated = PinRules.update(stored(source), pin.cid(), pin.options(), now());
             PinRules.checkStaysRecursive(updated, existing);
             refuseIfBlocked(updated, existing);
-            Pin own = RequestMetadata.strip(updated);
+            Pin own = ClaimedPins.takenOver(RequestMetadata.strip(updated));
             return existing != null && RequestMetadata.isRequested(existing)
                     ? pin(own, existing)
                     : mover.write(own, existing);
@@ -158,7 +161,8 @@ public final class PinsetService implements Pinset, PinMerger {
             }
             Pin operators =
                     RequestMetadata.isRequested(existing) ? requests.get().operatorsPin(existing) : existing;
-            Pin merged = withRequests(MergeRules.merge(pin, operators, merge, settings, now()), existing);
+            Pin merged = withRequests(
+                    ClaimedPins.takenOver(MergeRules.merge(pin, operators, merge, settings, now())), existing);
             return change(pin, merged, existing, settings).thenApply(written -> new Result(written, true));
         });
     }
@@ -225,6 +229,7 @@ public final class PinsetService implements Pinset, PinMerger {
         return calls.call(() -> {
             PinRules.checkWritable(config.get().settings());
             Pin pin = stored(cid);
+            claimed.checkRemovable(cid);
             return RequestMetadata.isRequested(pin)
                     ? requests.call(all -> all.endAll(cid)).thenCompose(ended -> remove(pin))
                     : remove(pin);
@@ -235,6 +240,7 @@ public final class PinsetService implements Pinset, PinMerger {
     CompletionStage<Pin> remove(Cid cid) {
         return calls.call(() -> {
             PinRules.checkWritable(config.get().settings());
+            claimed.checkRemovable(cid);
             return remove(stored(cid));
         });
     }

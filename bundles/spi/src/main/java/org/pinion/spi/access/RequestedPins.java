@@ -32,6 +32,9 @@ public interface RequestedPins {
     /** The metadata key whose value is the same for the pins that share one turn in a tracker's queue. */
     String QUEUE_KEY = METADATA_KEY + ".queue";
 
+    /** The metadata key that a pin with requests has if an operator has pinned it too. */
+    String OPERATOR_KEY = METADATA_KEY + ".operator";
+
     /** A stored pin with only the operator's own terms, or with its current terms if no operator has pinned it. */
     Pin operatorsPin(Pin stored);
 

@@ -34,6 +34,9 @@ public record TrustRecord(PeerId peer, boolean trusted) {
     /** The table of these records. */
     public static final String TABLE = "invited-peers";
 
+    /** The table whose keys are the IDs of the peers that have admitted a peer by invitation. It grants no trust. */
+    public static final String INVITERS_TABLE = "inviting-peers";
+
     private static final String TRUSTED = "trusted";
 
     /** Reads all records of a cursor over {@link #TABLE}, and closes it. Keys that are no peer IDs are skipped. */

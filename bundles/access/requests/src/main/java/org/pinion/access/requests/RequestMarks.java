@@ -52,7 +52,7 @@ final class RequestMarks {
 
     private static final int MAX_ORIGINS = 40;
     private static final String VERSIONS = RequestedPins.METADATA_KEY;
-    private static final String OPERATOR = VERSIONS + ".operator";
+    private static final String OPERATOR = RequestedPins.OPERATOR_KEY;
     private static final String RESTORED = VERSIONS + ".restored";
     private static final Pattern VERSION = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern TERMS = Pattern.compile("(-?\\d{1,9}),(-?\\d{1,9}),(\\d{1,12}),(\\d{1,9})");

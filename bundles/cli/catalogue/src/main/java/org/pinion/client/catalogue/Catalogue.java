@@ -23,6 +23,7 @@ public final class Catalogue {
     private static final Map<String, String> GROUPS = Map.of(
             "peers", "List and remove peers; \"peers invite\" adds one",
             "pin", "Pin, unpin and list items of the shared pin set",
+            "name", "Manage published names; \"name ls\", \"name history\" and \"name rm\" come from the peer",
             "state", "Export, import and compact the pin set",
             "import", "Take over the pins of a Kubo node or a pinning service",
             "config", "Inspect the settings of the peers",
@@ -37,6 +38,8 @@ public final class Catalogue {
             "cat",
             "get",
             "pin",
+            "publish",
+            "name",
             "status",
             "recover",
             "sync",
@@ -76,6 +79,8 @@ public final class Catalogue {
             case "state" -> StateCommands.all();
             case "import" -> ImportCommands.all();
             case "health", "ipfs" -> HealthCommands.all();
+            case "publish" -> List.of(PublishCommand.command());
+            case "name" -> NameCommands.all();
             case "add" -> List.of(AddCommand.command());
             case "ls", "cat", "get" -> ContentCommands.all();
             default -> List.of();

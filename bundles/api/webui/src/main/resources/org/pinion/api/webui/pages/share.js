@@ -44,7 +44,21 @@ function reachableUrl(multiaddress) {
   const isOwnHost = host === '0.0.0.0' || host === '::' || LOOPBACK.test(host);
   const url = `http://${isOwnHost ? location.hostname : family === 'ip6' ? `[${host}]` : host}:${port}`;
   // Pinned pages must not get the console's origin.
-  return url === location.origin ? null : url;
+  if (url === location.origin) {
+    return null;
+  }
+  // Under the name localhost the gateway gives each site an origin of its own, where absolute paths work.
+  return url.replace('//127.0.0.1:', '//localhost:');
+}
+
+/**
+ * @param {string} gateway the URL of a gateway
+ * @param {string} path `/ipns/` and a key
+ * @returns {string} the link to a published name
+ */
+export function nameUrl(gateway, path) {
+  const {protocol, hostname, host} = new URL(gateway);
+  return hostname === 'localhost' ? `${protocol}//${path.split('/')[2]}.ipns.${host}/` : `${gateway}${path}/`;
 }
 
 /**

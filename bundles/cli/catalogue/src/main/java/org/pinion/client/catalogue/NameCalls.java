@@ -1,0 +1,148 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.pinion.client.ApiException;
+import org.pinion.client.catalogue.json.JsonRows;
+import org.pinion.client.command.Option;
+import org.pinion.spi.adder.AddOutput.Added;
+import org.pinion.spi.adder.AddSource;
+
+/** The requests of one command about one name of the cluster. For one thread. */
+final class NameCalls {
+    private static final int MAX_ROW_BYTES = 1 << 20;
+    private static final Set<Integer> NO_ROUTE = Set.of(404, 405);
+
+    private final ClientRun call;
+    private final String name;
+    private final String path;
+
+    /** Fails unless the name is valid and the peer publishes names. */
+    NameCalls(CommandRun call, String name) {
+        if (!(call instanceof ClientRun run)) {
+            throw call.failed("", "names can be managed only through the REST API");
+        }
+        if (!name.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")) {
+            throw call.wrong(
+                    "",
+                    "\"" + name
+                            + "\" is not a valid name; use up to 63 lower-case letters, digits and inner dashes, such as blog");
+        }
+        this.call = run;
+        this.name = name;
+        this.path = "/names/" + name;
+    }
+
+    /** The option with which a publish or rollback limits its wait. */
+    static Option waitTimeout() {
+        return Option.duration(
+                "30m0s", "give up after this duration; the name then stays as it was", "wait-timeout", "wt");
+    }
+
+    /** Uploads the files of a version, and returns their root. */
+    Added upload(String query, AddSource files) throws IOException {
+        List<Added> roots = new ArrayList<>();
+        try {
+            call.client().upload(path + "/content?" + query, files, call.sender(), roots::add);
+        } catch (ApiException e) {
+            throw explained(e);
+        }
+        if (roots.size() != 1 || roots.get(0).cid() == null) {
+            throw new ApiException(0, "the upload ended without a CID");
+        }
+        return roots.get(0);
+    }
+
+    /** Sends a request below the name's path, and returns its JSON response. */
+    Object document(String method, String rest, byte[] body) {
+        try (JsonRows rows = open(method, rest, body)) {
+            if (!rows.next()) {
+                throw new IOException("it is empty");
+            }
+            return rows.row();
+        } catch (IOException e) {
+            throw JsonRows.unusable(method + " " + path, e);
+        }
+    }
+
+    private JsonRows open(String method, String rest, byte[] body) {
+        try {
+            InputStream response = body.length == 0
+                    ? call.client().request(method, path + rest)
+                    : call.client().request(method, path + rest, body);
+            return new JsonRows(response, false, MAX_ROW_BYTES, () -> {});
+        } catch (ApiException e) {
+            throw explained(e);
+        }
+    }
+
+    /** A peer that has the routes names a command in its own 404. */
+    private RuntimeException explained(ApiException e) {
+        return NO_ROUTE.contains(e.code()) && !String.valueOf(e.getMessage()).contains("\"name ")
+                ? call.failed(
+                        "",
+                        "this peer does not publish names: it is a peer of IPFS Cluster or of an earlier Pinion, or it is still starting")
+                : e;
+    }
+
+    /** Starts a publish or rollback and follows it. Success is the line that reports the switch, and nothing less. */
+    void awaitSwitch(String rest) {
+        String shown = "";
+        try (JsonRows rows = open("POST", rest + "&wait-timeout=" + encode(call.option("wait-timeout")), new byte[0])) {
+            while (call.unlessInterrupted(rows).next()) {
+                Object row = rows.row();
+                String message = RowPrinter.line(JsonRows.text(row, "message"));
+                if (JsonRows.text(row, "switched").equals("true")) {
+                    note(JsonRows.text(row, "hint"));
+                    print(
+                            row,
+                            (call.flag("quiet") ? "" : message + "\n") + RowPrinter.line(JsonRows.text(row, "path"))
+                                    + "\n");
+                    return;
+                }
+                if (!message.equals(shown) && !call.flag("quiet")) {
+                    note(message);
+                    shown = message;
+                }
+            }
+            throw new IOException("it ended before the switch; \"name history " + name + "\" shows the outcome");
+        } catch (IOException e) {
+            throw JsonRows.unusable("POST " + path, e);
+        }
+    }
+
+    /** Prints a result as JSON or as the given text. */
+    void print(Object json, String text) {
+        call.print(call.encoding().isJson() ? JsonRows.json(json, true) + "\n" : text);
+    }
+
+    /** Prints a line to standard error, unless it is empty. */
+    void note(String text) {
+        if (!text.isEmpty()) {
+            call.output().flush();
+            call.surroundings().progress().println(RowPrinter.line(text));
+        }
+    }
+
+    static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

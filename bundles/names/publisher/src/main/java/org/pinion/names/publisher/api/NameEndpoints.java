@@ -1,0 +1,325 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.api;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.publisher.pins.ReplicationCheck;
+import org.pinion.names.publisher.pins.VersionPins;
+import org.pinion.names.publisher.publishing.NamePublisher;
+import org.pinion.names.publisher.publishing.Publication;
+import org.pinion.names.publisher.store.NameVersion;
+import org.pinion.names.publisher.store.PublishAttempt;
+import org.pinion.names.publisher.store.SourceSequences;
+import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.part.Parts;
+
+/** Lists, publishes, rolls back and removes the names of the cluster. */
+public final class NameEndpoints implements EndpointProvider {
+    private static final String WAIT_TIMEOUT = "wait-timeout";
+    private static final Duration MAX_WAIT = Duration.ofDays(7);
+
+    /** Each publish blocks a thread of the API while it waits. */
+    private static final int MAX_PUBLISHES = 32;
+
+    private static final Parameter WAIT = Parameter.query(
+            WAIT_TIMEOUT,
+            ApiSchema.STRING.with("default", "30m"),
+            "How long to wait for the copies; then the name stays as it was");
+    private static final Payload PROGRESS = Payload.lines(ApiSchema.OBJECT
+            .field("name", ApiSchema.STRING)
+            .field("cid", ApiSchema.STRING)
+            .field("switched", ApiSchema.BOOLEAN.describedAs("True in the last line of a publish that succeeded"))
+            .field("copies", ApiSchema.INTEGER)
+            .field("required", ApiSchema.INTEGER)
+            .field("message", ApiSchema.STRING)
+            .optionalField("path", ApiSchema.STRING)
+            .optionalField("sequence", ApiSchema.INTEGER)
+            .optionalField("hint", ApiSchema.STRING)
+            .named("PublishProgress"));
+
+    private final NameRequests requests;
+    private final NamePublisher publisher;
+    private final VersionPins pins;
+    private final ReplicationCheck replication;
+    private final Executors executors;
+    private final Semaphore slots = new Semaphore(MAX_PUBLISHES);
+
+    /** Serves nothing until it is registered. */
+    public NameEndpoints(
+            NameRequests requests, NamePublisher publisher, VersionPins pins, Parts parts, Executors executors) {
+        this.requests = requests;
+        this.publisher = publisher;
+        this.pins = pins;
+        this.executors = executors;
+        replication = new ReplicationCheck(parts);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        List<Endpoint> all = new ArrayList<>(reading());
+        all.addAll(changing());
+        return all;
+    }
+
+    private List<Endpoint> reading() {
+        return List.of(
+                scoped(
+                                Endpoint.get("NameList", "/names", "Lists the names that the cluster publishes"),
+                                Permission.READ)
+                        .response(Payload.lines(NameDocuments.NAME))
+                        .command(EndpointCommand.of("name ls")
+                                .column("NAME", "name")
+                                .column("STATE", "state")
+                                .column("PATH", "path")
+                                .column("CID", "cid")
+                                .column("UPDATED", "updated"))
+                        .json(this::list),
+                scoped(Endpoint.get("NameGet", "/names/{name}", "Shows a name"), Permission.READ)
+                        .parameters(NameRequests.NAME)
+                        .response(Payload.json(NameDocuments.NAME))
+                        .command(EndpointCommand.of("name show", "name"))
+                        .json(this::show),
+                scoped(
+                                Endpoint.get(
+                                        "NameHistory",
+                                        "/names/{name}/versions",
+                                        "Lists the versions of a name, newest first"),
+                                Permission.READ)
+                        .parameters(NameRequests.NAME)
+                        .response(Payload.lines(NameDocuments.VERSION))
+                        .command(EndpointCommand.of("name history", "name")
+                                .column("TIME", "time")
+                                .column("STATE", "state")
+                                .column("CID", "cid")
+                                .column("SEQUENCE", "sequence")
+                                .column("BY", "author")
+                                .column("NOTE", "message"))
+                        .json(this::history));
+    }
+
+    private List<Endpoint> changing() {
+        return List.of(
+                scoped(
+                                Endpoint.post(
+                                        "NamePublish",
+                                        "/names/{name}/versions",
+                                        "Pins a CID, and switches a name to it when it is replicated"),
+                                Permission.ADD)
+                        .parameters(
+                                NameRequests.NAME,
+                                Parameter.query("cid", ApiSchema.STRING, "The content")
+                                        .asRequired())
+                        .parameters(NameRequests.POLICY)
+                        .parameters(
+                                Parameter.query(
+                                        "ttl", ApiSchema.STRING, "How long resolvers may cache the name, such as 1m"),
+                                Parameter.query(
+                                        "holder",
+                                        ApiSchema.arrayOf(ApiSchema.STRING),
+                                        "A peer that has the blocks already"),
+                                WAIT)
+                        .response(PROGRESS)
+                        .json(this::publish),
+                scoped(
+                                Endpoint.post(
+                                        "NameRollback",
+                                        "/names/{name}/rollback",
+                                        "Switches a name back to an earlier version"),
+                                Permission.ADD)
+                        .parameters(
+                                NameRequests.NAME,
+                                Parameter.query("cid", ApiSchema.STRING, "The version; by default the previous one"),
+                                WAIT)
+                        .response(PROGRESS)
+                        .json(this::rollBack),
+                scoped(
+                                Endpoint.delete(
+                                        "NameRemove",
+                                        "/names/{name}",
+                                        "Stops publishing a name and releases its versions; its key stays"),
+                                Permission.WRITE)
+                        .parameters(NameRequests.NAME)
+                        .response(Payload.json(NameRequests.OUTCOME))
+                        .command(EndpointCommand.of("name rm", "name").shownAs("{message}"))
+                        .json(this::remove));
+    }
+
+    private static Endpoint.Builder scoped(Endpoint.Builder endpoint, Permission permission) {
+        return endpoint.tag(NameRequests.TAG).permission(permission).callerScoped();
+    }
+
+    private List<Map<String, Object>> list(EndpointCall call) {
+        return requests.store().all().stream()
+                .filter(history -> !history.isFollow()
+                        && NameDocuments.exists(history, now())
+                        && NameRequests.mayRead(call, history.name()))
+                .map(history -> NameDocuments.name(history, now()))
+                .toList();
+    }
+
+    private Map<String, Object> show(EndpointCall call) {
+        VersionHistory history = requests.readable(call);
+        if (!NameDocuments.exists(history, now())) {
+            throw NamePublisher.unknown(history.name());
+        }
+        return NameDocuments.name(history, now());
+    }
+
+    private List<Map<String, Object>> history(EndpointCall call) {
+        VersionHistory history = requests.readable(call);
+        List<Map<String, Object>> rows = NameDocuments.history(history, now());
+        if (rows.isEmpty() && !NameDocuments.exists(history, now())) {
+            throw NamePublisher.unknown(history.name());
+        }
+        return rows;
+    }
+
+    private Cursor<Map<String, Object>> publish(EndpointCall call) {
+        VersionHistory history = requests.writable(call);
+        PublishAttempt attempt = attempt(call, cid(call), requests.policy(call, history, call.text("ttl")));
+        List<PeerId> holders = call.texts("holder").stream().map(PeerId::parse).toList();
+        return start(call, new Publication.Request(history.name(), attempt, OptionalLong.empty(), holders));
+    }
+
+    private Cursor<Map<String, Object>> rollBack(EndpointCall call) {
+        VersionHistory history = requests.writable(call);
+        String name = history.name();
+        NameVersion live = history.live().orElseThrow(() -> NamePublisher.unknown(name));
+        boolean isChosen = !call.text("cid").isEmpty();
+        NameVersion target = (isChosen ? withCid(history, cid(call)) : history.previous())
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
+                                + "; \"name history " + name + "\" lists its versions"));
+        if (!history.kept().contains(target.cid()) && !pins.isPinned(target.cid())) {
+            throw new HttpStatusException(
+                    409,
+                    "the version " + target.cid() + " is no longer pinned, because " + name + " keeps "
+                            + live.policy().keep() + "; if the trash or another node has it, run \"publish "
+                            + target.cid() + " --name " + name + "\"");
+        }
+        PublishAttempt attempt = attempt(call, target.cid(), live.policy());
+        return start(call, new Publication.Request(name, attempt, OptionalLong.of(target.origin()), List.of()));
+    }
+
+    private static Optional<NameVersion> withCid(VersionHistory history, Cid cid) {
+        return history.versions().stream()
+                .filter(version -> version.cid().equals(cid))
+                .findFirst();
+    }
+
+    private static Cid cid(EndpointCall call) {
+        return PinParameters.cid(call.text("cid"), "parameter cid invalid: ");
+    }
+
+    private PublishAttempt attempt(EndpointCall call, Cid cid, VersionPolicy policy) {
+        Duration timeout =
+                NameRequests.duration(WAIT_TIMEOUT, call.text(WAIT_TIMEOUT), Duration.ofSeconds(1), MAX_WAIT);
+        Instant now = now();
+        return PublishAttempt.start(cid, now, now.plus(timeout), requests.author(call), policy, SourceSequences.NONE);
+    }
+
+    private Cursor<Map<String, Object>> start(EndpointCall call, Publication.Request request) {
+        call.exchange().auditTarget(request.name() + " " + request.attempt().cid());
+        if (!slots.tryAcquire()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    MAX_PUBLISHES + " publishes are waiting on this peer, which is the limit; try again");
+        }
+        Publication publication;
+        try {
+            publication = new Publication(publisher, pins, replication, executors, request);
+        } catch (RuntimeException e) {
+            slots.release();
+            throw e;
+        }
+        call.exchange().onStop(publication::cancel);
+        return new Cursor<>() {
+            private boolean closed;
+
+            @Override
+            public @Nullable Map<String, Object> next() {
+                Publication.Progress progress = publication.next();
+                return progress == null ? null : line(request, progress);
+            }
+
+            @Override
+            public void close() {
+                if (!closed) {
+                    closed = true;
+                    slots.release();
+                    publication.close();
+                }
+            }
+        };
+    }
+
+    private Map<String, Object> line(Publication.Request request, Publication.Progress progress) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("name", request.name());
+        line.put("cid", request.attempt().cid());
+        line.put("switched", progress.switched().isPresent());
+        line.put("copies", progress.copies().complete());
+        line.put("required", progress.copies().required());
+        line.put("message", progress.copies().toString());
+        progress.switched().ifPresent(version -> {
+            line.put("message", request.name() + " points to " + version.path() + ", which has " + progress.copies());
+            line.put("path", requests.store().get(request.name()).keys().get(0).path());
+            line.put("sequence", version.sequence());
+            String warning = publisher.takeoverWarning(request.name());
+            if (!warning.isEmpty()) {
+                line.put("hint", warning);
+            }
+        });
+        return line;
+    }
+
+    private Map<String, String> remove(EndpointCall call) {
+        String name = requests.writable(call).name();
+        publisher.remove(name);
+        return Map.of(
+                "message",
+                name + " was removed and its versions are released; publishing it again gives the same address");
+    }
+
+    private Instant now() {
+        return executors.clock().instant();
+    }
+}

@@ -1,0 +1,136 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.Adder;
+import org.pinion.spi.adder.PartSource;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.MultipartReader;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/**
+ * Stores the files of a new version without pinning them. A pin of the caller's own would outlive the version, and {@code /add}
+ * leaves content unpinned only for administrators.
+ */
+public final class NameUploadEndpoint implements EndpointProvider {
+    /** Each upload blocks a thread of the API. */
+    private static final int MAX_UPLOADS = 16;
+
+    private static final ApiSchema FILES = ApiSchema.OBJECT.field(
+            "file",
+            ApiSchema.arrayOf(ApiSchema.BINARY)
+                    .describedAs("One directory with its entries, or one file, as for /add"));
+    private static final ApiSchema ROOT = ApiSchema.OBJECT
+            .field("name", ApiSchema.STRING)
+            .field("cid", ApiSchema.STRING)
+            .field(
+                    "allocations",
+                    ApiSchema.arrayOf(ApiSchema.STRING).describedAs("The peers to pass as holder when publishing"))
+            .named("NameUpload");
+
+    private final NameRequests requests;
+    private final Part<Adder> adder;
+    private final Semaphore slots = new Semaphore(MAX_UPLOADS);
+
+    /** Serves nothing until it is registered. */
+    public NameUploadEndpoint(NameRequests requests, Parts parts) {
+        this.requests = requests;
+        adder = parts.of(Adder.class);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.post(
+                        "NameUpload",
+                        "/names/{name}/content",
+                        "Stores files for a version of a name, without pinning them")
+                .tag(NameRequests.TAG)
+                .permission(Permission.ADD)
+                .callerScoped()
+                .parameters(NameRequests.NAME)
+                .parameters(NameRequests.POLICY)
+                .request(new Payload("multipart/form-data", FILES))
+                .response(Payload.lines(ROOT))
+                .json(this::upload));
+    }
+
+    private List<Map<String, Object>> upload(EndpointCall call) throws IOException {
+        VersionHistory history = requests.writable(call);
+        boolean isUpdate = history.live().isPresent();
+        AddParams params = params(requests.policy(call, history, ""), isUpdate);
+        Exchange exchange = call.exchange();
+        PartSource files = new PartSource(new MultipartReader(
+                exchange.body(), exchange.request().header("content-type").orElse("")));
+        if (!slots.tryAcquire()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    MAX_UPLOADS + " uploads are running on this peer, which is the limit; try again");
+        }
+        AtomicReference<List<PeerId>> holders = new AtomicReference<>(List.of());
+        try {
+            files.begin();
+            Cid root = adder.get().add(files, params, line -> holders.set(line.allocations()));
+            exchange.auditTarget(history.name() + " " + root);
+            return List.of(
+                    Map.of("name", history.name(), "cid", root, "allocations", isUpdate ? List.of() : holders.get()));
+        } catch (IOException e) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "the upload cannot be read: " + e.getMessage(), e);
+        } finally {
+            slots.release();
+        }
+    }
+
+    /** A first version is pushed to its holders. An update stays on this peer, and the holders fetch only the blocks that they lack. */
+    private static AddParams params(VersionPolicy policy, boolean isUpdate) {
+        AddParams usual = AddParams.DEFAULT;
+        return new AddParams(
+                PinOptions.builder()
+                        .replication(policy.replicationMin(), policy.replicationMax())
+                        .build(),
+                usual.format(),
+                usual.layout(),
+                usual.chunker(),
+                /* rawLeaves= */ true,
+                /* cidVersion= */ 1,
+                usual.hash(),
+                /* wrap= */ false,
+                /* hidden= */ true,
+                /* progress= */ false,
+                /* shard= */ false,
+                /* local= */ isUpdate,
+                /* noCopy= */ false,
+                /* noPin= */ true,
+                /* inlineLimitBytes= */ 0);
+    }
+}

@@ -1,0 +1,173 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.keys;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.maintenance.common.Documents;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.names.publisher.store.NameKey;
+import org.pinion.names.publisher.store.NameStore;
+import org.pinion.names.publisher.store.NameVersion;
+import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.query.QueryHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Signs the IPNS records of a version, on this peer or, if it cannot decrypt a key, on one that can. Any thread; may block. */
+public final class RecordSigner {
+    /** What an operator does about a peer that cannot decrypt the keys. */
+    public static final String REMEDY =
+            "list your peers in consensus.crdt.trusted_peers instead of \"*\", or set the same"
+                    + " maintenance.names.secret on all of them; if no peer has the secret, restore pinion/name-secrets from a backup";
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
+    private static final String SIGN = "names.sign";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final NameStore store;
+    private final SealingSecrets secrets;
+    private final PublishingPeers peers;
+    private final Part<PeerQueries> queries;
+    private final Supplier<Instant> validUntil;
+
+    /** {@code validUntil} gives the end of a record that is signed now. */
+    public RecordSigner(
+            NameStore store,
+            SealingSecrets secrets,
+            PublishingPeers peers,
+            Part<PeerQueries> queries,
+            Supplier<Instant> validUntil) {
+        this.store = store;
+        this.secrets = secrets;
+        this.peers = peers;
+        this.queries = queries;
+        this.validUntil = validUntil;
+    }
+
+    /** What a peer calls that cannot decrypt a key. It gains nothing by that: a version that it writes is signed in any case. */
+    public QueryHandler handler() {
+        return new NameQuery(SIGN, (caller, request) -> {
+            if (!peers.writers().contains(caller)) {
+                throw new ClusterException(ErrorCode.FORBIDDEN, caller + " is no live member that may write");
+            }
+            String name = Documents.text(request, "name");
+            PrivateKey key = store.get(name).keys().stream()
+                    .filter(known -> known.text().equals(Documents.text(request, "key")))
+                    .flatMap(known -> secrets.open(known).stream())
+                    .findFirst()
+                    .orElseThrow(() -> noKey(name));
+            String path = "/ipfs/" + Cid.parse(Documents.text(request, "cid"));
+            Duration ttl = Duration.ofMillis(Documents.number(request, "ttl"));
+            return Map.of(
+                    "record",
+                    IpnsRecord.create(key, path, Documents.number(request, "sequence"), validUntil.get(), ttl)
+                            .bytes());
+        });
+    }
+
+    /** Fails unless some live peer can sign for a name. */
+    public void checkCanSign(VersionHistory history) {
+        if (history.keys().isEmpty() || secrets.canOpen(history.keys().get(0))) {
+            return;
+        }
+        peers.survey();
+        if (peers.otherHolders(history.keys().get(0)).isEmpty()) {
+            throw noKey(history.name());
+        }
+    }
+
+    /**
+     * Returns the version with a record for each key that some peer can decrypt.
+     *
+     * @throws ClusterException if that is not so for the primary key
+     */
+    public NameVersion signAll(VersionHistory history, NameVersion version) {
+        Map<String, byte[]> records = new HashMap<>();
+        for (NameKey key : history.keys()) {
+            signHere(key, version)
+                    .or(() -> signElsewhere(history.name(), key, version))
+                    .ifPresent(record -> records.put(key.text(), record));
+        }
+        if (history.keys().isEmpty()
+                || !records.containsKey(history.keys().get(0).text())) {
+            throw noKey(history.name());
+        }
+        return version.withRecords(records);
+    }
+
+    /** A new record; empty if this peer cannot decrypt the key. */
+    public Optional<byte[]> signHere(NameKey key, NameVersion version) {
+        return secrets.open(key)
+                .map(opened -> IpnsRecord.create(
+                                opened,
+                                version.path(),
+                                version.sequence(),
+                                validUntil.get(),
+                                version.policy().ttl())
+                        .bytes());
+    }
+
+    private Optional<byte[]> signElsewhere(String name, NameKey key, NameVersion version) {
+        Map<String, Object> request = Map.of(
+                "name",
+                name,
+                "key",
+                key.text(),
+                "cid",
+                version.cid().toString(),
+                "sequence",
+                version.sequence(),
+                "ttl",
+                version.policy().ttl().toMillis());
+        for (PeerId holder : peers.otherHolders(key)) {
+            try {
+                return Optional.of(Documents.bytes(
+                        Waits.await(queries.get().call(holder, SIGN, request, TIMEOUT), TIMEOUT.multipliedBy(2), SIGN),
+                        "record"));
+            } catch (ClusterException e) {
+                LOG.warn("peer {} did not sign {}: {}", holder, name, e.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Encrypts the keys of a name with the secret from the settings too, so that a secret that is set later takes effect. */
+    public void sealWithConfiguredSecret(VersionHistory history) {
+        for (NameKey key : history.keys()) {
+            if (secrets.lacksConfigured(key)) {
+                secrets.open(key).ifPresent(opened -> store.put(history.name(), key.withSealed(secrets.seal(opened))));
+            }
+        }
+    }
+
+    private static ClusterException noKey(String name) {
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE,
+                "no live peer can decrypt the key of " + name + "; start the peer that first published it, and then "
+                        + REMEDY);
+    }
+}

@@ -1,0 +1,63 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.keys;
+
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+
+/**
+ * Decides with which peers secrets are exchanged. Having the cluster secret is not enough, because followers have it too. Any
+ * thread; may block on the disk.
+ */
+final class SecretRecipients {
+    /** A peer that nobody can have listed: a policy that trusts it trusts everybody. */
+    private static final PeerId STRANGER = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+
+    private final Part<TrustPolicy> trust;
+    private final Part<Consensus> consensus;
+    private final Part<ClusterRecords> records;
+
+    SecretRecipients(Parts parts) {
+        trust = parts.of(TrustPolicy.class);
+        consensus = parts.of(Consensus.class);
+        records = parts.of(ClusterRecords.class);
+    }
+
+    /** Whether the peer is listed as trusted, has joined by invitation or issued one, or is a Raft member. */
+    boolean includes(PeerId peer) {
+        TrustPolicy policy = trust.get();
+        if (!policy.isTrusted(peer) || !policy.isTrusted(STRANGER)) {
+            return policy.isTrusted(peer);
+        }
+        Consensus running = consensus.get();
+        if (!(running instanceof NamedCluster)) {
+            return running instanceof Quorum && running.peers().contains(peer);
+        }
+        ClusterRecords tables = records.get();
+        Boolean invited = TrustRecord.readAll(tables.scan(TrustRecord.TABLE, peer.toString()))
+                .get(peer);
+        return invited != null
+                ? invited
+                : tables.get(TrustRecord.INVITERS_TABLE, peer.toString()).isPresent();
+    }
+}

@@ -1,0 +1,227 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.publishing;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.names.publisher.keys.PublishingPeers;
+import org.pinion.names.publisher.keys.RecordSigner;
+import org.pinion.names.publisher.keys.SealingSecrets;
+import org.pinion.names.publisher.store.NameHead;
+import org.pinion.names.publisher.store.NameKey;
+import org.pinion.names.publisher.store.NameStore;
+import org.pinion.names.publisher.store.NameVersion;
+import org.pinion.names.publisher.store.PublishAttempt;
+import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Switches and removes the names of the cluster, and manages their keys. Thread-safe; blocks. */
+public final class NamePublisher {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
+
+    private final PeerId self;
+    private final NameStore store;
+    private final SealingSecrets secrets;
+    private final PublishingPeers peers;
+    private final RecordSigner signer;
+    private final InstantSource clock;
+    private final EventLog events;
+
+    /** Publishes as the peer {@code self}. */
+    public NamePublisher(
+            PeerId self,
+            NameStore store,
+            SealingSecrets secrets,
+            PublishingPeers peers,
+            RecordSigner signer,
+            InstantSource clock,
+            EventLog events) {
+        this.self = self;
+        this.store = store;
+        this.secrets = secrets;
+        this.peers = peers;
+        this.signer = signer;
+        this.clock = clock;
+        this.events = events;
+    }
+
+    /** Claims the pin of an attempt. */
+    void begin(String name, PublishAttempt attempt) {
+        signer.checkCanSign(store.get(name));
+        store.put(name, attempt);
+    }
+
+    /** Gives an attempt up, so that its pin is released. */
+    void abandon(String name, PublishAttempt attempt, String reason) {
+        try {
+            store.put(name, attempt.failed(reason, clock.instant()));
+        } catch (ClusterException e) {
+            LOG.warn(
+                    "the pin {} of a failed publish of {} stays until {}: {}",
+                    attempt.cid(),
+                    name,
+                    attempt.deadline(),
+                    e.getMessage());
+        }
+    }
+
+    VersionHistory history(String name) {
+        return store.get(name);
+    }
+
+    /**
+     * Makes replicated content the live version, with one write.
+     *
+     * @param origin the origin of the version that a rollback restores; empty otherwise
+     */
+    NameVersion switchTo(String name, PublishAttempt attempt, OptionalLong origin) {
+        if (generateKeyIfMissing(name)) {
+            // The name must outlive this peer from its first version on.
+            peers.survey();
+        }
+        NameVersion version = append(name, attempt, origin);
+        announce(
+                "name.switched",
+                name,
+                name + (origin.isPresent() ? " was rolled back to " : " points to ") + version.cid());
+        return version;
+    }
+
+    private synchronized boolean generateKeyIfMissing(String name) {
+        if (!store.get(name).keys().isEmpty()) {
+            return false;
+        }
+        PrivateKey key = PrivateKey.generate(KeyType.ED25519);
+        store.put(name, new NameKey(PeerId.of(key), clock.instant(), false, 0, secrets.seal(key)));
+        return true;
+    }
+
+    private synchronized NameVersion append(String name, PublishAttempt attempt, OptionalLong origin) {
+        VersionHistory history = store.get(name);
+        long sequence = history.nextSequence(clock.instant(), self);
+        NameVersion version =
+                signer.signAll(history, attempt.succeeded(sequence, origin.orElse(sequence), clock.instant()));
+        store.put(name, version);
+        return version;
+    }
+
+    /** Publishes the live content again with a higher sequence, which supersedes every other record of the name's keys. */
+    synchronized void supersede(String name) {
+        store.get(name).live().ifPresent(live -> {
+            Instant now = clock.instant();
+            PublishAttempt again =
+                    PublishAttempt.start(live.cid(), now, now, live.author(), live.policy(), live.source());
+            append(name, again, OptionalLong.of(live.origin()));
+        });
+    }
+
+    /** A warning for the operator if the name would not outlive this peer; otherwise empty. */
+    public String takeoverWarning(String name) {
+        peers.surveyIfDue();
+        List<NameKey> keys = store.get(name).keys();
+        boolean isAlone = !keys.isEmpty()
+                && secrets.canOpen(keys.get(0))
+                && !peers.others().isEmpty()
+                && peers.otherHolders(keys.get(0)).isEmpty();
+        return isAlone ? "Warning: no other peer can republish " + name + "; " + RecordSigner.REMEDY : "";
+    }
+
+    /** Ends all versions of a name. Its keys stay, so that publishing it again gives the same address. */
+    public synchronized void remove(String name) {
+        VersionHistory history = store.get(name);
+        NameVersion live = history.live().orElseThrow(() -> unknown(name));
+        store.put(
+                name, new NameHead(history.nextSequence(clock.instant(), self), false, clock.instant(), live.policy()));
+        announce("name.removed", name, name + " was removed");
+    }
+
+    /**
+     * Makes a key the primary one of a name, which need not exist yet.
+     *
+     * @param lastSequence the highest sequence that was signed with the key
+     */
+    public NameKey importKey(String name, PrivateKey key, long lastSequence) {
+        NameKey imported = addKey(name, key, lastSequence);
+        peers.survey();
+        announce("name.key.imported", name, name + " has the address " + imported.path());
+        return imported;
+    }
+
+    private synchronized NameKey addKey(String name, PrivateKey key, long lastSequence) {
+        PeerId ipnsName = PeerId.of(key);
+        long last = lastSequence;
+        for (VersionHistory other : store.all()) {
+            for (NameKey known : other.keys()) {
+                if (known.ipnsName().equals(ipnsName)) {
+                    if (!other.name().equals(name)) {
+                        throw new HttpStatusException(
+                                409, "that key belongs to the name " + other.name() + "; a key can sign only one name");
+                    }
+                    last = Math.max(last, known.lastSequence());
+                }
+            }
+        }
+        NameKey imported = new NameKey(ipnsName, clock.instant(), true, last, secrets.seal(key));
+        store.put(name, imported);
+        supersede(name);
+        return imported;
+    }
+
+    /** The primary key of a name. */
+    public PrivateKey exportKey(String name) {
+        NameKey key = store.get(name).keys().stream().findFirst().orElseThrow(() -> unknown(name));
+        PrivateKey opened = secrets.open(key)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.FORBIDDEN,
+                        "this peer cannot decrypt the key of " + name + "; ask the peer that first published it"));
+        announce("name.key.exported", name, "the key of " + name + " was exported");
+        return opened;
+    }
+
+    /** Deletes the keys of a name that has no versions. */
+    public synchronized void deleteKeys(String name) {
+        VersionHistory history = store.get(name);
+        if (history.keys().isEmpty()) {
+            throw unknown(name);
+        }
+        if (history.live().isPresent() || !history.running(clock.instant()).isEmpty()) {
+            throw new HttpStatusException(409, name + " is published; remove it first with \"name rm " + name + "\"");
+        }
+        history.keys().forEach(key -> store.delete(name, key));
+        announce("name.key.deleted", name, "the key of " + name + " was deleted");
+    }
+
+    /** The failure for a name that does not exist. */
+    public static ClusterException unknown(String name) {
+        return new ClusterException(
+                ErrorCode.NOT_FOUND, "the cluster does not publish " + name + "; \"name ls\" lists its names");
+    }
+
+    private void announce(String type, String name, String message) {
+        LOG.info(message);
+        events.publish(new Event(type, Map.of("name", name, "message", message)));
+    }
+}

@@ -1,0 +1,42 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.store;
+
+import java.time.Instant;
+import java.util.Map;
+import org.pinion.maintenance.common.Documents;
+
+/**
+ * The operator's last decision about a whole name. Versions end by this record and never by a deletion, because a record that is
+ * absent may only be late.
+ *
+ * @param since versions up to this sequence belong to a name that was removed
+ * @param stopped whether a follow has ended, so that none of its versions counts
+ * @param policy of a follow
+ */
+public record NameHead(long since, boolean stopped, Instant time, VersionPolicy policy) {
+    static NameHead read(Map<?, ?> row) {
+        return new NameHead(
+                Documents.number(row, "since"),
+                Documents.flag(row, "stopped"),
+                RowFields.time(row, "time"),
+                VersionPolicy.read(row));
+    }
+
+    Map<String, Object> row() {
+        Map<String, Object> row = policy.newRow();
+        row.putAll(Map.of("since", since, "stopped", stopped, "time", time.toEpochMilli()));
+        return row;
+    }
+}

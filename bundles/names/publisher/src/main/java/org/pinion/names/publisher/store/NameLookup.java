@@ -1,0 +1,101 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.store;
+
+import java.lang.annotation.Target;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.cluster.PinClaims;
+import org.pinion.spi.names.ClusterNames;
+import org.pinion.spi.names.LocalNames;
+
+/** Answers other bundles from memory: what a name points to, and which pins the names need. Thread-safe; never blocks. */
+public final class NameLookup implements ClusterNames, LocalNames, PinClaims {
+    private final InstantSource clock;
+    private volatile Tables tables = new Tables(Map.of(), Map.of(), Map.of());
+
+    private record Tables(Map<String, Target> targets, Map<PeerId, IpnsRecord> records, Map<Cid, Claim> claims) {}
+
+    private record Claim(String name, boolean isFollow, Instant until) {
+        Claim longer(Claim other) {
+            return until.isBefore(other.until) ? other : this;
+        }
+
+        String describe() {
+            if (isFollow) {
+                return "a version of the followed name " + name + "; \"pin unfollow " + name + "\" releases it";
+            }
+            return until.equals(Instant.MAX)
+                    ? "a kept version of the name " + name
+                            + "; it is released by newer versions, by \"publish --keep 1\"," + " or by \"name rm "
+                            + name + "\""
+                    : "being published as " + name + "; it is released if that fails or is interrupted";
+        }
+    }
+
+    /** Knows no names until the first {@link #update}. */
+    public NameLookup(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /** Replaces what it knows. */
+    public void update(Collection<VersionHistory> histories) {
+        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new HashMap<>());
+        Instant now = clock.instant();
+        for (VersionHistory history : histories) {
+            next.records.putAll(history.records());
+            if (!history.keys().isEmpty()) {
+                String ipnsName = history.keys().get(0).text();
+                history.live()
+                        .ifPresent(live -> next.targets.put(
+                                history.name(),
+                                new Target(ipnsName, live.path(), live.policy().ttl())));
+            }
+            for (Cid cid : history.kept()) {
+                next.claims.merge(cid, new Claim(history.name(), history.isFollow(), Instant.MAX), Claim::longer);
+            }
+            for (PublishAttempt attempt : history.running(now)) {
+                next.claims.merge(
+                        attempt.cid(),
+                        new Claim(history.name(), history.isFollow(), attempt.leaseEnd()),
+                        Claim::longer);
+            }
+        }
+        tables = next;
+    }
+
+    @Override
+    public Optional<Target> find(String name) {
+        return Optional.ofNullable(tables.targets.get(name));
+    }
+
+    @Override
+    public Optional<IpnsRecord> record(PeerId name) {
+        return Optional.ofNullable(tables.records.get(name));
+    }
+
+    @Override
+    public Optional<String> claim(Cid cid) {
+        return Optional.ofNullable(tables.claims.get(cid))
+                .filter(claim -> clock.instant().isBefore(claim.until))
+                .map(Claim::describe);
+    }
+}

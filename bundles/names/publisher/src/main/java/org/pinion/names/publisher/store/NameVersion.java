@@ -1,0 +1,83 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.store;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Documents;
+
+/**
+ * A switch of a name to replicated content.
+ *
+ * @param id unique; it is the ID of the attempt that led to it
+ * @param sequence orders the versions, and is the sequence number of their IPNS records
+ * @param origin the sequence of the version that a rollback restored; otherwise its own
+ * @param author the user or peer that published it
+ * @param records the signed IPNS records by IPNS name; empty for a follow
+ */
+public record NameVersion(
+        String id,
+        Cid cid,
+        long sequence,
+        long origin,
+        Instant time,
+        String author,
+        VersionPolicy policy,
+        SourceSequences source,
+        Map<String, byte[]> records) {
+
+    /** Copies the map. */
+    public NameVersion {
+        records = Map.copyOf(records);
+    }
+
+    /** The value of its IPNS records. */
+    public String path() {
+        return "/ipfs/" + cid;
+    }
+
+    /** This version with more or newer records. */
+    public NameVersion withRecords(Map<String, byte[]> signed) {
+        Map<String, byte[]> all = new HashMap<>(records);
+        all.putAll(signed);
+        return new NameVersion(id, cid, sequence, origin, time, author, policy, source, all);
+    }
+
+    /** This version as later records of the followed name confirm it. */
+    public NameVersion withSource(SourceSequences later) {
+        return new NameVersion(id, cid, sequence, origin, time, author, policy, later, records);
+    }
+
+    static NameVersion read(String id, Map<?, ?> row) {
+        return new NameVersion(
+                id,
+                RowFields.cid(row),
+                Documents.number(row, "sequence"),
+                Documents.number(row, "origin"),
+                RowFields.time(row, "time"),
+                Documents.text(row, "author"),
+                VersionPolicy.read(row),
+                SourceSequences.read(row),
+                RowFields.map(row, "records", Documents::bytes));
+    }
+
+    Map<String, Object> row() {
+        Map<String, Object> row = policy.newRow();
+        row.putAll(Map.of("cid", cid.toString(), "sequence", sequence, "origin", origin, "time", time.toEpochMilli()));
+        row.putAll(Map.of("author", author, "source", source.byName(), "records", records));
+        return row;
+    }
+}

@@ -1,0 +1,90 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.store;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.UUID;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Documents;
+
+/**
+ * Content that is being replicated so that a name can switch to it. It is a lease on the pin: if its peer dies, it ends by itself.
+ *
+ * @param deadline when it is given up, or when it failed
+ * @param failure why it was given up; empty while it runs, and if its peer could not report that
+ */
+public record PublishAttempt(
+        String id,
+        Cid cid,
+        Instant started,
+        Instant deadline,
+        String author,
+        VersionPolicy policy,
+        SourceSequences source,
+        String failure) {
+
+    /** The deadline of an attempt that runs until another one supersedes it. */
+    public static final Instant NO_DEADLINE = Instant.parse("9999-01-01T00:00:00Z");
+
+    /** Other peers honor the lease this much longer, because their clocks may be ahead. */
+    private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
+
+    /** A new attempt with a random ID. */
+    public static PublishAttempt start(
+            Cid cid, Instant now, Instant deadline, String author, VersionPolicy policy, SourceSequences source) {
+        return new PublishAttempt(UUID.randomUUID().toString(), cid, now, deadline, author, policy, source, "");
+    }
+
+    /** Until when its pin is needed. */
+    Instant leaseEnd() {
+        return failure.isEmpty() ? deadline.plus(CLOCK_MARGIN) : Instant.MIN;
+    }
+
+    /** Whether it has neither failed nor expired. */
+    public boolean isRunning(Instant now) {
+        return now.isBefore(leaseEnd());
+    }
+
+    /** This attempt, given up. */
+    public PublishAttempt failed(String reason, Instant now) {
+        return new PublishAttempt(id, cid, started, now, author, policy, source, reason);
+    }
+
+    /** The unsigned version that this attempt becomes. */
+    public NameVersion succeeded(long sequence, long origin, Instant now) {
+        return new NameVersion(id, cid, sequence, origin, now, author, policy, source, Map.of());
+    }
+
+    static PublishAttempt read(String id, Map<?, ?> row) {
+        return new PublishAttempt(
+                id,
+                RowFields.cid(row),
+                RowFields.time(row, "started"),
+                RowFields.time(row, "deadline"),
+                Documents.text(row, "author"),
+                VersionPolicy.read(row),
+                SourceSequences.read(row),
+                Documents.text(row, "failure"));
+    }
+
+    Map<String, Object> row() {
+        Map<String, Object> row = policy.newRow();
+        row.putAll(
+                Map.of("cid", cid.toString(), "started", started.toEpochMilli(), "deadline", deadline.toEpochMilli()));
+        row.putAll(Map.of("author", author, "source", source.byName(), "failure", failure));
+        return row;
+    }
+}

@@ -1,0 +1,44 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.store;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Documents;
+
+/** Reads the fields of a row that {@link Documents} has no method for. */
+final class RowFields {
+    private RowFields() {}
+
+    static Instant time(Map<?, ?> row, String key) {
+        return Instant.ofEpochMilli(Documents.number(row, key));
+    }
+
+    static Cid cid(Map<?, ?> row) {
+        return Cid.parse(Documents.text(row, "cid"));
+    }
+
+    /** A nested map; empty if it is missing. */
+    static <V> Map<String, V> map(Map<?, ?> row, String key, BiFunction<Map<?, ?>, String, V> field) {
+        Map<String, V> values = new HashMap<>();
+        if (row.get(key) instanceof Map<?, ?> nested) {
+            nested.keySet()
+                    .forEach(name -> values.put(String.valueOf(name), field.apply(nested, String.valueOf(name))));
+        }
+        return values;
+    }
+}

@@ -1,0 +1,210 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.store;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+
+/**
+ * Everything that the records say about one name of the cluster, such as {@code blog}, or one followed name, such as
+ * {@code /ipns/example.org}. Peers with the same records derive the same live version. Immutable.
+ */
+public final class VersionHistory {
+    private static final long SEQUENCES_PER_MILLISECOND = 1000;
+    private static final Comparator<NameVersion> NEWEST_FIRST = Comparator.comparingLong(NameVersion::sequence)
+            .thenComparing(NameVersion::id)
+            .reversed();
+
+    private final String name;
+    private final @Nullable NameHead head;
+    private final List<NameVersion> allVersions;
+    private final List<NameVersion> versions;
+    private final List<PublishAttempt> attempts;
+    private final List<NameKey> keys;
+    private final String failure;
+    private final Map<PeerId, IpnsRecord> records = new HashMap<>();
+
+    VersionHistory(
+            String name,
+            @Nullable NameHead head,
+            List<NameVersion> allVersions,
+            List<PublishAttempt> attempts,
+            List<NameKey> keys,
+            String failure) {
+        this.name = name;
+        this.head = head;
+        this.allVersions = allVersions.stream().sorted(NEWEST_FIRST).toList();
+        this.versions = this.allVersions.stream().filter(this::counts).toList();
+        this.attempts = attempts.stream()
+                .sorted(Comparator.comparing(PublishAttempt::started)
+                        .thenComparing(PublishAttempt::id)
+                        .reversed())
+                .toList();
+        this.keys = keys.stream().sorted(NameKey.PRIMARY_FIRST).toList();
+        this.failure = failure;
+        for (NameKey key : keys) {
+            versions.stream()
+                    .flatMap(version -> record(version, key).stream())
+                    .findFirst()
+                    .ifPresent(record -> records.put(key.ipnsName(), record));
+        }
+    }
+
+    static VersionHistory empty(String name) {
+        return new VersionHistory(name, null, List.of(), List.of(), List.of(), "");
+    }
+
+    /** One side of a partition can switch a follow to an older record after the other side has seen a newer one. */
+    private boolean counts(NameVersion version) {
+        return isAfterRemoval(version)
+                && allVersions.stream()
+                        .noneMatch(other -> other.sequence() < version.sequence()
+                                && isAfterRemoval(other)
+                                && version.source().isBehind(other.source()));
+    }
+
+    private boolean isAfterRemoval(NameVersion version) {
+        return head == null || (!head.stopped() && version.sequence() > head.since());
+    }
+
+    private static Optional<IpnsRecord> record(NameVersion version, NameKey key) {
+        try {
+            return Optional.ofNullable(version.records().get(key.text()))
+                    .map(bytes -> IpnsRecord.verify(key.ipnsName(), bytes, Instant.MIN));
+        } catch (IllegalArgumentException invalid) {
+            // The live version is then signed again, as if it had no record.
+            return Optional.empty();
+        }
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** Whether it is a foreign name that is or was followed. */
+    public boolean isFollow() {
+        return name.startsWith("/");
+    }
+
+    /** Whether it is a foreign name that is followed now. */
+    public boolean isFollowed() {
+        return isFollow() && head != null && !head.stopped();
+    }
+
+    public Optional<NameHead> head() {
+        return Optional.ofNullable(head);
+    }
+
+    /** The versions since the name was last removed, newest first. */
+    public List<NameVersion> versions() {
+        return versions;
+    }
+
+    /** Also the versions that no longer count, newest first. */
+    public List<NameVersion> allVersions() {
+        return allVersions;
+    }
+
+    public Optional<NameVersion> live() {
+        return versions.stream().findFirst();
+    }
+
+    /** The policy that is in effect; empty before the first version of a name of the cluster. */
+    public Optional<VersionPolicy> policy() {
+        return isFollow() && head != null ? Optional.of(head.policy()) : live().map(NameVersion::policy);
+    }
+
+    /** The CIDs of the versions that stay pinned, newest first. */
+    public List<Cid> kept() {
+        return versions.stream()
+                .map(NameVersion::cid)
+                .distinct()
+                .limit(policy().map(VersionPolicy::keep).orElse(0))
+                .toList();
+    }
+
+    /** The version that a rollback restores. After a rollback it is an earlier one, so that repeating it goes further back. */
+    public Optional<NameVersion> previous() {
+        return live().flatMap(live -> versions.stream()
+                .filter(version ->
+                        version.sequence() < live.origin() && !version.cid().equals(live.cid()))
+                .findFirst());
+    }
+
+    /** The running and the failed attempts, newest first. */
+    public List<PublishAttempt> attempts() {
+        return attempts;
+    }
+
+    /** The attempts that still need their pins, newest first. */
+    public List<PublishAttempt> running(Instant now) {
+        return attempts.stream()
+                .filter(attempt -> attempt.isRunning(now) && !hasSucceeded(attempt))
+                .filter(attempt -> !isFollow() || head == null || !head.stopped())
+                .toList();
+    }
+
+    /** Whether the attempt has become a version. */
+    public boolean hasSucceeded(PublishAttempt attempt) {
+        return allVersions.stream().anyMatch(version -> version.id().equals(attempt.id()));
+    }
+
+    /** The keys, the primary one first. All of them sign the live version, so every address that was handed out keeps working. */
+    public List<NameKey> keys() {
+        return keys;
+    }
+
+    /** The newest record of each key, which may have expired. */
+    public Map<PeerId, IpnsRecord> records() {
+        return Collections.unmodifiableMap(records);
+    }
+
+    /** Why a follow is not up to date; empty if it is. */
+    public String failure() {
+        return failure;
+    }
+
+    boolean isEmpty() {
+        return head == null && allVersions.isEmpty() && attempts.isEmpty() && keys.isEmpty() && failure.isEmpty();
+    }
+
+    /** The highest sequence that is known to have been used. */
+    public long lastSequence() {
+        long last = Math.max(
+                head == null ? 0 : head.since(),
+                allVersions.isEmpty() ? 0 : allVersions.get(0).sequence());
+        return Math.max(
+                last, keys.stream().mapToLong(NameKey::lastSequence).max().orElse(0));
+    }
+
+    /**
+     * A sequence above all known ones. It follows the clock, so that the later publish wins after a partition, and a restored
+     * backup reuses none. Its last three digits depend on the peer, so that peers that cannot see each other choose different ones.
+     */
+    public long nextSequence(Instant now, PeerId peer) {
+        long millis = Math.max(now.toEpochMilli(), lastSequence() / SEQUENCES_PER_MILLISECOND + 1);
+        return millis * SEQUENCES_PER_MILLISECOND
+                + Math.floorMod(Arrays.hashCode(peer.bytes()), SEQUENCES_PER_MILLISECOND);
+    }
+}

@@ -1,0 +1,171 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.names.publisher.SimulatedCluster.cid;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipld.dag.ipns.IpnsNames;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.names.ResolvedName;
+
+/** Following a foreign name. */
+class FollowingTest {
+    private static final Duration TTL = Duration.ofSeconds(30);
+
+    private final PrivateKey key = PrivateKey.generate(KeyType.ED25519);
+    private final IpfsPath name = IpnsNames.path(PeerId.of(key));
+    private final SimulatedCluster cluster;
+    private final SimulatedPeer first;
+    private final SimulatedPeer second;
+    private final SimulatedPeer third;
+
+    FollowingTest(@TempDir Path folder) {
+        cluster = new SimulatedCluster(3, folder);
+        first = cluster.peer(0);
+        second = cluster.peer(1);
+        third = cluster.peer(2);
+    }
+
+    private void pointTo(String content, long sequence) {
+        String path = "/ipfs/" + cid(content);
+        IpnsRecord record = IpnsRecord.create(key, path, sequence, Instant.parse("2030-01-01T00:00:00Z"), TTL);
+        cluster.foreignNames.put(
+                name.toString(), new ResolvedName(IpfsPath.parse(path), TTL, List.of(name), List.of(record)));
+    }
+
+    private void change(String content, long sequence) {
+        pointTo(content, sequence);
+        cluster.advance(TTL.plusSeconds(2));
+    }
+
+    private void follow(int keep) {
+        pointTo("one", 1);
+        third.call("FollowStart", "name=" + name, "keep=" + keep);
+        cluster.advance(Duration.ofSeconds(2));
+    }
+
+    private void assertLive(String content) {
+        assertThat(second.column("cid", "FollowList"))
+                .containsExactly(cid(content).toString());
+    }
+
+    @Test
+    void onePeerPollsByTheTtlAndAnotherTakesOver() {
+        follow(2);
+        cluster.lookups = 0;
+        cluster.advance(TTL.multipliedBy(4));
+        assertThat(cluster.lookups).isEqualTo(4);
+
+        first.stop();
+        change("two", 2);
+        change("three", 3);
+        assertLive("three");
+        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"));
+
+        second.call("FollowStop", "name=" + name);
+        change("four", 4);
+        assertThat(cluster.pins).isEmpty();
+        cluster.skip(Duration.ofDays(8));
+        assertThat(second.records.tables()).isEmpty();
+    }
+
+    @Test
+    void theOldVersionGoesOnlyWhenANewOneIsReplicated() {
+        follow(1);
+        cluster.unavailable.addAll(List.of(cid("two"), cid("three"), cid("four")));
+        change("two", 2);
+        change("three", 3);
+        change("four", 4);
+        assertLive("one");
+        assertThat(cluster.pins).containsOnlyKeys(cid("one"), cid("two"), cid("four"));
+        assertThat(first.problems()).containsExactly("follow-failing");
+
+        cluster.unavailable.remove(cid("four"));
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(cluster.pins).containsOnlyKeys(cid("four"));
+        assertThat(first.problems()).isEmpty();
+    }
+
+    @Test
+    void anOlderRecordIsIgnoredAlsoByTheNextCoordinator() {
+        follow(1);
+        change("one", 7);
+        first.stop();
+        change("old", 6);
+        assertLive("one");
+        assertThat(cluster.pins).containsOnlyKeys(cid("one"));
+    }
+
+    @Test
+    void theNewerRecordWinsAfterAPartition() {
+        follow(3);
+        third.stop();
+        change("three", 3);
+        cluster.separate(third);
+        pointTo("two", 2);
+        third.start("");
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(third.column("cid", "FollowList")).containsExactly(cid("two").toString());
+
+        cluster.heal();
+        assertLive("three");
+    }
+
+    @Test
+    void aNameThatStopsResolvingKeepsItsContentAndIsAProblem() {
+        follow(1);
+        cluster.foreignNames.clear();
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(cluster.pins).containsOnlyKeys(cid("one"));
+        assertThat(first.problems()).containsExactly("follow-failing");
+        assertThat(third.column("message", "FollowList")).containsExactly("no such record");
+
+        pointTo("one", 1);
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(third.column("state", "FollowList")).containsExactly("current");
+    }
+
+    @Test
+    void aFollowAndANameShareAPin() {
+        follow(1);
+        first.publish("one", "keep=1");
+        first.publish("two");
+        assertThat(cluster.pins).containsKey(cid("one"));
+    }
+
+    @Test
+    void badNamesAreRefused() {
+        assertThatThrownBy(() -> first.call("FollowStart", "name=/ipns/example.org/docs"))
+                .hasMessageContaining("a key or a domain");
+        assertThatThrownBy(() -> first.call("FollowStart", "name=/ipfs/" + cid("one")))
+                .hasMessageContaining("a key or a domain");
+        assertThatThrownBy(() -> first.call("FollowStart", "name=/ipns/Example.org."))
+                .hasMessage("no such record");
+        assertThatThrownBy(() -> first.call("FollowStop", "name=example.org"))
+                .hasMessageContaining("/ipns/example.org is not followed");
+        assertThat(first.records.tables()).isEmpty();
+    }
+}

@@ -1,0 +1,150 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.names.publisher.SimulatedCluster.cid;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.multiformats.KeyFormat;
+import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
+
+/** Who can decrypt the keys of names, and moving keys in and out. */
+class NameKeysTest {
+    private final SimulatedCluster cluster;
+    private final SimulatedPeer first;
+    private final SimulatedPeer second;
+    private final SimulatedPeer third;
+
+    NameKeysTest(@TempDir Path folder) {
+        cluster = new SimulatedCluster(3, folder);
+        first = cluster.peer(0);
+        second = cluster.peer(1);
+        third = cluster.peer(2);
+    }
+
+    private static boolean hasSecrets(SimulatedPeer peer) {
+        return Files.exists(peer.folder.resolve("pinion/name-secrets"));
+    }
+
+    private static String file(PrivateKey key) {
+        return "key=" + Base64.getEncoder().encodeToString(KeyFormat.PEM_PKCS8.encode(key));
+    }
+
+    private void putRecord(String table, SimulatedPeer peer, String value) {
+        String key = peer.id.toString();
+        cluster.write(
+                first, table, key, Optional.of(new ClusterRecord(table, key, value.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    @Test
+    void theSecretReachesListedPeersButNoFollower() {
+        third.isFollower = true;
+        assertThat(first.publish("one").get("hint")).isNull();
+        assertThat(hasSecrets(second)).isTrue();
+        assertThat(hasSecrets(third)).isFalse();
+        assertThatThrownBy(() -> third.publish("two")).hasMessageContaining("follower mode");
+        assertThat(third.query(first.id, "names.sign", Map.of())).isCompletedExceptionally();
+    }
+
+    @Test
+    void whenEverybodyIsTrustedOnlyInvitedAndInvitingPeersGetTheSecret() {
+        cluster.trustsEverybody = true;
+        putRecord(TrustRecord.INVITERS_TABLE, first, "");
+        putRecord(TrustRecord.TABLE, second, "trusted");
+        putRecord(TrustRecord.TABLE, third, "distrusted");
+        second.publish("one");
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(cluster.peers).map(NameKeysTest::hasSecrets).containsExactly(true, true, false);
+        assertThat(third.query(first.id, "names.secrets", Map.of("secrets", List.of(Map.of("secret", new byte[32])))))
+                .isCompletedExceptionally();
+    }
+
+    @Test
+    void peersWithoutTheSecretReportItUntilTheyShareASetting() {
+        cluster.trustsEverybody = true;
+        assertThat(third.publish("one").get("hint")).asString().contains("no other peer can republish");
+        Object path = second.publish("two").get("path");
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(second.problems()).containsExactly("name-key-missing");
+        assertThat(third.problems()).isEmpty();
+        third.stop();
+        assertThatThrownBy(() -> second.publish("three")).hasMessageContaining("no live peer can decrypt");
+
+        second.stop();
+        second.start("ab".repeat(32));
+        third.start("ab".repeat(32));
+        cluster.advance(Duration.ofMinutes(1));
+        third.stop();
+        assertThat(second.problems()).isEmpty();
+        assertThat(second.publish("three").get("path")).isEqualTo(path);
+    }
+
+    @Test
+    void anImportedKeyContinuesAboveItsSequenceAndIsStoredEncrypted() {
+        Object generated = first.publish("one").get("path");
+        PrivateKey key = PrivateKey.generate(KeyType.ED25519);
+        long sequence = 1L << 61;
+        cluster.sent.add(IpnsRecord.create(
+                key, "/ipfs/" + cid("kubo"), sequence, Instant.parse("2030-01-01T00:00:00Z"), Duration.ZERO));
+
+        String path = second.field("path", "NameKeyImport", "name=blog", file(key));
+        assertThat(third.field("path", "NameGet", "name=blog")).isEqualTo(path);
+        assertThat(third.record(path).sequence())
+                .isGreaterThan(sequence)
+                .isEqualTo(third.record(generated).sequence());
+        assertThat(Base64.getDecoder().decode(third.field("key", "NameKeyExport", "name=blog")))
+                .isEqualTo(key.marshal());
+        String seed = HexFormat.of().formatHex(key.raw(), 0, 32);
+        try (Cursor<ClusterRecord> rows = first.records.scan("names", "")) {
+            for (ClusterRecord row = rows.next(); row != null; row = rows.next()) {
+                assertThat(HexFormat.of().formatHex(row.value())).doesNotContain(seed);
+            }
+        }
+        assertThatThrownBy(() -> first.call("NameKeyImport", "name=docs", file(key)))
+                .hasMessageContaining("belongs to the name blog");
+        assertThatThrownBy(() -> first.call("NameKeyImport", "name=docs", "key=aGVsbG8="))
+                .hasMessageContaining("not a private key");
+    }
+
+    @Test
+    void aKeyGoesOnlyToLocalClientsAndIsDeletedOnlyAfterItsName() {
+        first.publish("one");
+        first.remote = "10.0.0.7";
+        assertThatThrownBy(() -> first.call("NameKeyExport", "name=blog"))
+                .hasMessageContaining("without authentication");
+        assertThatThrownBy(() -> first.call("NameKeyDelete", "name=blog")).hasMessageContaining("remove it first");
+        first.call("NameRemove", "name=blog");
+        assertThat(second.column("state", "NameList")).containsExactly("unpublished");
+        first.call("NameKeyDelete", "name=blog");
+        assertThat(second.column("state", "NameList")).isEmpty();
+    }
+}

@@ -1,0 +1,99 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** A site from its build folder to a browser, which opens it at a peer that did not publish it. */
+class PublishedSiteTest {
+    @TempDir
+    Path folder;
+
+    private String publish(TestPeer peer, String heading) throws IOException {
+        Path site = Files.createDirectories(folder.resolve("dist"));
+        // The absolute path works only where the site has an origin of its own.
+        Files.writeString(site.resolve("index.html"), "<h1></h1><script src='/app.js'></script>");
+        Files.writeString(site.resolve("app.js"), "document.querySelector('h1').textContent = '" + heading + "'");
+        List<String> lines = peer.ctl("publish", site.toString(), "--name", "blog", "--ttl", "0s")
+                .expectSuccess()
+                .lines()
+                .toList();
+        return lines.get(lines.size() - 1);
+    }
+
+    private static void awaitHeading(Browser browser, String url, String heading) {
+        browser.await(url + " says " + heading, () -> {
+            browser.driver().get(url);
+            return browser.run("return document.body.innerText")
+                            .toString()
+                            .strip()
+                            .equals(heading)
+                    ? ""
+                    : "it does not";
+        });
+    }
+
+    @Test
+    void aBrowserSeesTheSwitchAndTheRollback() throws Exception {
+        assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
+        int port = TestPeer.freePort();
+        try (TestCluster cluster = TestCluster.of(
+                2, folder, json -> json.withObject("/maintenance/names").put("secret", "ab".repeat(32)))) {
+            TestPeer publisher = cluster.peer(0);
+            TestPeer server = cluster.peer(1);
+            server.changeConfiguration(json -> json.withObject("/api/gateway")
+                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port)
+                    .put("scope", "cluster"));
+            cluster.peers().forEach(TestPeer::startWithoutWaiting);
+            try (Browser browser = new Browser(folder)) {
+                for (TestPeer peer : cluster.peers()) {
+                    cluster.awaitAllPeersSeenBy(peer);
+                    Await.until(
+                            "names are served",
+                            Duration.ofSeconds(60),
+                            () -> peer.get("/names").status() == 204 ? "" : "not yet",
+                            peer::log);
+                }
+                String path = publish(publisher, "first");
+                browser.open(server.apiPort(), "names");
+                String link = String.valueOf(browser.control("Open blog").getDomAttribute("href"));
+                assertThat(link)
+                        .isEqualTo("http://" + path.substring("/ipns/".length()) + ".ipns.localhost:" + port + "/");
+                awaitHeading(browser, link, "first");
+
+                assertThat(publish(publisher, "second")).isEqualTo(path);
+                awaitHeading(browser, link, "second");
+
+                publisher.stop();
+                browser.open(server.apiPort(), "names/blog");
+                browser.control("Restore").click();
+                browser.find("dialog .primary, dialog .danger").click();
+                browser.awaitText(".toasts", "points to");
+                awaitHeading(browser, link, "first");
+            }
+        }
+    }
+}
