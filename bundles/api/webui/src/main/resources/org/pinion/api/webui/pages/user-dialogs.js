@@ -15,7 +15,8 @@
 /* The dialogs that add a user, create a token and set a quota. */
 
 import {post} from './api.js';
-import {button, copy, dialog, h, say, show} from './dom.js';
+import {h, say} from './dom.js';
+import {field, formDialog, showSecret} from './form-dialog.js';
 import {me} from './identity.js';
 import {sentence} from './text.js';
 
@@ -28,47 +29,12 @@ const LIFETIMES = [['', 'Never'], ['24h', 'In a day'], ['720h', 'In 30 days'], [
 /**
  * @param {string} label
  * @param {string} name
- * @param {Record<string, unknown>} [attributes]
- * @returns {HTMLElement}
- */
-function field(label, name, attributes) {
-  return h('label', null, label, h('input', {name, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', ...attributes}));
-}
-
-/**
- * @param {string} label
- * @param {string} name
  * @param {string[][]} choices values and labels
  * @param {string} chosen
  * @returns {HTMLElement}
  */
 function choice(label, name, choices, chosen) {
   return h('label', null, label, h('select', {name}, choices.map(([value, text]) => h('option', {value, selected: value === chosen}, text))));
-}
-
-/**
- * A dialog with a form. It shows the peer's refusal and stays open.
- * @param {string} title
- * @param {string} action the label of its button
- * @param {(Node | false)[]} fields
- * @param {(values: Record<string, string>, box: HTMLDialogElement) => Promise<void>} send
- * @returns {Promise<void>} when it has closed
- */
-function formDialog(title, action, fields, send) {
-  const problem = h('p', {class: 'wrong break', role: 'alert'});
-  const submit = button(action, {kind: 'primary', type: 'submit', form: 'user-form'});
-  const form = h('form', {class: 'options', id: 'user-form', onsubmit: async (event) => {
-    event.preventDefault();
-    submit.disabled = true;
-    await send(Object.fromEntries(new FormData(form)), box).catch((error) => {
-      // The console has no equivalent of the command's flags.
-      problem.textContent = sentence(error.message.replace(/; --.*/, ''));
-    });
-    submit.disabled = false;
-  }}, fields, problem);
-  const box = dialog(title, form, [button('Cancel', {onclick: () => box.close()}), submit]);
-  form.elements[0].focus();
-  return new Promise((resolve) => box.addEventListener('close', () => resolve()));
 }
 
 /** @returns {Promise<void>} when the dialog has closed */
@@ -95,15 +61,7 @@ export function createToken(user) {
   ], async (values, box) => {
     box.classList.toggle('first-token', isOpenApi);
     const {token} = await post('tokens', {query: {...values, user}});
-    // A click beside the dialog must not discard the only copy.
-    box.addEventListener('click', (event) => event.target === box && event.stopImmediatePropagation(), {capture: true});
-    show(box.querySelector('.body'), h('div', {class: 'options'},
-        h('p', null, 'Copy the token now. It is not shown again, because the cluster keeps only its hash.'),
-        h('div', {class: 'copy-field'},
-            h('label', null, 'Token', h('input', {class: 'mono', name: 'new-token', readonly: true, value: token, onfocus: ({target}) => target.select()})),
-            button('Copy', {icon: 'copy', kind: 'primary', onclick: () => copy(token, 'Token')}))));
-    show(box.querySelector('footer'), button('Done', {onclick: () => box.close()}));
-    box.querySelector('.primary').focus();
+    showSecret(box, 'Token', 'new-token', token, 'Copy the token now. It is not shown again, because the cluster keeps only its hash.');
   });
 }
 

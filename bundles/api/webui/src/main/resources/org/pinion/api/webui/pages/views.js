@@ -15,6 +15,7 @@
 /* The views of the console, in the order of the navigation. */
 
 import {activity} from './activity.js';
+import {audit} from './audit.js';
 import {hasRole, me} from './identity.js';
 import {maintenance} from './maintenance.js';
 import {metrics} from './metrics.js';
@@ -24,6 +25,7 @@ import {pin} from './pin.js';
 import {pins} from './pins.js';
 import {system} from './system.js';
 import {account, users} from './users.js';
+import {webhooks} from './webhooks.js';
 
 /**
  * @typedef {object} View
@@ -47,6 +49,8 @@ const VIEWS = [
   {name: 'metrics', title: 'Metrics', draw: metrics, isOffered: wholeCluster},
   {name: 'account', title: 'Account', draw: account, isOffered: () => !administrators()},
   {name: 'users', title: 'Users', draw: users, isOffered: administrators},
+  {name: 'audit', title: 'Audit', draw: audit, isOffered: administrators},
+  {name: 'webhooks', title: 'Webhooks', draw: webhooks, isOffered: administrators},
   {name: 'system', title: 'System', draw: system, isOffered: administrators},
 ];
 

@@ -1,0 +1,181 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** The audit log and the webhooks of two real peers, from the command line and the console, and after the sender was killed. */
+@Extended
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AuditAndWebhooksTest {
+    private static final String EMPTY_BLOCK = "bafkqaaa";
+    private static final String MARKUP = "<img src=x>";
+
+    @TempDir
+    static Path folder;
+
+    private static final Queue<Delivery> DELIVERIES = new ConcurrentLinkedQueue<>();
+    private static volatile int status = 204;
+    private static HttpServer receiver;
+    private static TestCluster cluster;
+    private static TestPeer first;
+    private static TestPeer second;
+
+    private record Delivery(String id, String body, int status) {}
+
+    @BeforeAll
+    static void start() throws IOException {
+        receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
+        receiver.createContext("/", exchange -> {
+            try (exchange) {
+                int answer = status;
+                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                DELIVERIES.add(new Delivery(String.valueOf(exchange.getRequestHeaders().getFirst("webhook-id")), body, answer));
+                exchange.sendResponseHeaders(answer, -1);
+            }
+        });
+        receiver.start();
+        cluster = TestCluster.of(2, folder, json -> json.withObject("/access/audit").put("mode", "on")).start();
+        first = cluster.peer(0);
+        second = cluster.peer(1);
+    }
+
+    @AfterAll
+    static void stop() {
+        receiver.stop(0);
+        cluster.close();
+    }
+
+    private static String url() {
+        return "http://127.0.0.1:" + receiver.getAddress().getPort() + "/hook?key=hunter2";
+    }
+
+    private static void await(String what, Callable<Boolean> condition) {
+        Await.until(what, Duration.ofSeconds(90), () -> condition.call() ? "" : DELIVERIES.toString(), cluster::logs);
+    }
+
+    private static Optional<String> idOf(int answer, String... texts) {
+        return DELIVERIES.stream()
+                .filter(one -> one.status == answer && Stream.of(texts).allMatch(one.body::contains))
+                .map(Delivery::id)
+                .findFirst();
+    }
+
+    @Test
+    @Order(1)
+    void aPinIsReportedAndEveryChangeIsInTheLogOnceWithoutSecrets() throws Exception {
+        String secret = first.ctl("webhooks", "add", "ci", url()).expectSuccess().strip();
+        assertThat(secret).matches("whsec_\\S+");
+        assertThat(second.post("/pins/" + EMPTY_BLOCK).status()).isEqualTo(200);
+        await("pin.replicated", () -> idOf(204, "pin.replicated", EMPTY_BLOCK, first.id(), second.id()).isPresent());
+        first.service("shell", "-c", "cluster:webhooks-test ci; cluster:config-set access.audit.max_age 48h; log:set INFO")
+                .expectSuccess();
+        assertThat(first.delete("/webhooks/%3Cimg%20src=x%3E" + secret.replaceAll("\\W", "")).status()).isEqualTo(404);
+
+        String exported = second.ctl("audit", "export").expectSuccess();
+
+        List<String> entries = new ArrayList<>();
+        for (String line : exported.lines().toList()) {
+            JsonNode entry = new ObjectMapper().readTree(line);
+            entries.add(Stream.of("api", "action", "target", "result")
+                    .map(field -> entry.path(field).asText())
+                    .collect(Collectors.joining(" ")));
+        }
+        assertThat(entries)
+                .containsExactly(
+                        "restapi WebhookRemove " + MARKUP + "*** refused",
+                        "shell log:set INFO ok",
+                        "shell ConfigSet access.audit.max_age=48h ok",
+                        "shell WebhookTest ci ok",
+                        "restapi Pin " + EMPTY_BLOCK + " ok",
+                        "restapi WebhookAdd ci ok");
+        assertThat(exported).doesNotContain("hunter2", "whsec_");
+    }
+
+    @Test
+    @Order(2)
+    void theConsoleShowsBoth() throws Exception {
+        assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
+        try (Browser browser = new Browser(folder)) {
+            browser.open(first.apiPort(), "audit");
+            browser.awaitText("[aria-label=Entries]", MARKUP);
+            ConsoleLayout.assertFits(browser, "audit");
+            browser.find("input[name=action]").sendKeys("configset\n");
+            browser.await("one row", () -> browser.find("tbody").getText().contains("WebhookAdd") ? "unfiltered" : "");
+            browser.control("Export").click();
+            assertThat(browser.downloaded("audit.jsonl").lines()).singleElement().asString().contains("max_age=48h");
+
+            browser.show("webhooks");
+            browser.awaitText("[aria-label='Recent deliveries']", "pin.replicated");
+            ConsoleLayout.assertFits(browser, "webhooks");
+            browser.control("Add a webhook").click();
+            browser.find("dialog input[name=name]").sendKeys("chat");
+            browser.find("dialog input[name=url]").sendKeys(url() + "\n");
+            assertThat(browser.find("input[name=new-secret]").getDomProperty("value")).startsWith("whsec_");
+            assertThat(browser.complaints()).isEmpty();
+        }
+        assertThat(first.delete("/webhooks/chat").status()).isEqualTo(200);
+    }
+
+    @Test
+    @Order(3)
+    void theOtherPeerSendsWhatAKilledSenderHadQueued() throws Exception {
+        await("one webhook", () -> second.get("/webhooks").body().lines().count() == 1);
+        DELIVERIES.clear();
+        boolean firstSends = first.get("/webhooks").body().contains("\"sender\":\"" + first.name() + "\"");
+        TestPeer sender = firstSends ? first : second;
+        TestPeer survivor = firstSends ? second : first;
+        status = 503;
+        assertThat(survivor.delete("/pins/" + EMPTY_BLOCK).status()).isEqualTo(200);
+        await("a refused attempt", () -> idOf(503, "pin.removed").isPresent());
+
+        sender.kill();
+        status = 204;
+
+        await("the removal", () -> idOf(204, "pin.removed").isPresent());
+        assertThat(idOf(204, "pin.removed")).isEqualTo(idOf(503, "pin.removed"));
+        await("the problem", () -> idOf(204, "problem.began", "peer-away", sender.id()).isPresent());
+        assertThat(survivor.ctl("audit", "--limit", "1").expectSuccess()).containsPattern(sender.name() + " +missing");
+        assertThat(survivor.ctl("audit", "export").exitCode()).isNotZero();
+    }
+}
