@@ -358,6 +358,7 @@
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
     <feature>pinion-jetty-client</feature>
+    <feature>pinion-api-common</feature>
     <feature>pinion-maintenance-common</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
   </feature>

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.pinion.api.common.LocalClients;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.common.Documents;
 import org.pinion.maintenance.common.Waits;
@@ -40,6 +41,9 @@ import org.pinion.spi.records.ClusterRecords;
 /** The endpoints and commands for webhooks. All of them are for administrators. */
 final class WebhookEndpoints {
     private static final String TAG = "Webhooks";
+    private static final String NOT_LOCAL =
+            "a webhook makes the peers send requests to any address, and this API requires no"
+                    + " authentication; add it on the peer's machine, or use an administrator's token";
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final Parameter NAME = Parameter.path("name", "The name of the webhook");
     private static final ApiSchema OUTCOME = ApiSchema.OBJECT.field("message", ApiSchema.STRING);
@@ -105,7 +109,10 @@ final class WebhookEndpoints {
                         .response(Payload.json(CREATED))
                         .command(EndpointCommand.of("webhooks add", "name", "url")
                                 .shownAs("{secret}"))
-                        .json(call -> add(call.text("name"), call.text("url"), call.texts("event"))),
+                        .json(call -> {
+                            LocalClients.requireUnlessAuthenticated(call.exchange(), NOT_LOCAL);
+                            return add(call.text("name"), call.text("url"), call.texts("event"));
+                        }),
                 Endpoint.get("WebhookList", "/webhooks", "Lists the webhooks with their queues")
                         .tag(TAG)
                         .response(Payload.lines(LISTED))

@@ -70,12 +70,15 @@ class AuditAndWebhooksTest {
             try (exchange) {
                 int answer = status;
                 String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                DELIVERIES.add(new Delivery(String.valueOf(exchange.getRequestHeaders().getFirst("webhook-id")), body, answer));
+                DELIVERIES.add(new Delivery(
+                        String.valueOf(exchange.getRequestHeaders().getFirst("webhook-id")), body, answer));
                 exchange.sendResponseHeaders(answer, -1);
             }
         });
         receiver.start();
-        cluster = TestCluster.of(2, folder, json -> json.withObject("/access/audit").put("mode", "on")).start();
+        cluster = TestCluster.of(
+                        2, folder, json -> json.withObject("/access/audit").put("mode", "on"))
+                .start();
         first = cluster.peer(0);
         second = cluster.peer(1);
     }
@@ -104,13 +107,22 @@ class AuditAndWebhooksTest {
     @Test
     @Order(1)
     void aPinIsReportedAndEveryChangeIsInTheLogOnceWithoutSecrets() throws Exception {
-        String secret = first.ctl("webhooks", "add", "ci", url()).expectSuccess().strip();
+        String secret =
+                first.ctl("webhooks", "add", "ci", url()).expectSuccess().strip();
         assertThat(secret).matches("whsec_\\S+");
         assertThat(second.post("/pins/" + EMPTY_BLOCK).status()).isEqualTo(200);
-        await("pin.replicated", () -> idOf(204, "pin.replicated", EMPTY_BLOCK, first.id(), second.id()).isPresent());
-        first.service("shell", "-c", "cluster:webhooks-test ci; cluster:config-set access.audit.max_age 48h; log:set INFO")
+        await(
+                "pin.replicated",
+                () -> idOf(204, "pin.replicated", EMPTY_BLOCK, first.id(), second.id())
+                        .isPresent());
+        first.service(
+                        "shell",
+                        "-c",
+                        "cluster:webhooks-test ci; cluster:config-set access.audit.max_age 48h; log:set INFO")
                 .expectSuccess();
-        assertThat(first.delete("/webhooks/%3Cimg%20src=x%3E" + secret.replaceAll("\\W", "")).status()).isEqualTo(404);
+        assertThat(first.delete("/webhooks/%3Cimg%20src=x%3E" + secret.replaceAll("\\W", ""))
+                        .status())
+                .isEqualTo(404);
 
         String exported = second.ctl("audit", "export").expectSuccess();
 
@@ -143,7 +155,10 @@ class AuditAndWebhooksTest {
             browser.find("input[name=action]").sendKeys("configset\n");
             browser.await("one row", () -> browser.find("tbody").getText().contains("WebhookAdd") ? "unfiltered" : "");
             browser.control("Export").click();
-            assertThat(browser.downloaded("audit.jsonl").lines()).singleElement().asString().contains("max_age=48h");
+            assertThat(browser.downloaded("audit.jsonl").lines())
+                    .singleElement()
+                    .asString()
+                    .contains("max_age=48h");
 
             browser.show("webhooks");
             browser.awaitText("[aria-label='Recent deliveries']", "pin.replicated");
@@ -151,7 +166,8 @@ class AuditAndWebhooksTest {
             browser.control("Add a webhook").click();
             browser.find("dialog input[name=name]").sendKeys("chat");
             browser.find("dialog input[name=url]").sendKeys(url() + "\n");
-            assertThat(browser.find("input[name=new-secret]").getDomProperty("value")).startsWith("whsec_");
+            assertThat(browser.find("input[name=new-secret]").getDomProperty("value"))
+                    .startsWith("whsec_");
             assertThat(browser.complaints()).isEmpty();
         }
         assertThat(first.delete("/webhooks/chat").status()).isEqualTo(200);
@@ -174,7 +190,9 @@ class AuditAndWebhooksTest {
 
         await("the removal", () -> idOf(204, "pin.removed").isPresent());
         assertThat(idOf(204, "pin.removed")).isEqualTo(idOf(503, "pin.removed"));
-        await("the problem", () -> idOf(204, "problem.began", "peer-away", sender.id()).isPresent());
+        await(
+                "the problem",
+                () -> idOf(204, "problem.began", "peer-away", sender.id()).isPresent());
         assertThat(survivor.ctl("audit", "--limit", "1").expectSuccess()).containsPattern(sender.name() + " +missing");
         assertThat(survivor.ctl("audit", "export").exitCode()).isNotZero();
     }
