@@ -371,7 +371,8 @@
   </feature>
   <feature name="pinion-names-publisher" description="The names that the cluster publishes and follows" version="${project.version}">
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-api-common</feature>
+    <feature>pinion-maintenance-common</feature>
     <feature>pinion-events</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.names.publisher/${project.version}</bundle>
   </feature>

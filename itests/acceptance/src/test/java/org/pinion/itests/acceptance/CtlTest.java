@@ -78,6 +78,9 @@ class CtlTest {
             "health cluster|",
             "health raft|this peer does not run raft",
             "ipfs gc --local|",
+            "publish CID --name blog|/ipns/k51",
+            "publish bafkqaatine --name blog|/ipns/k51",
+            "name rollback blog|CID",
             "completion bash|complete",
             "commands|ipfs-cluster-ctl pin add");
 
@@ -254,7 +257,7 @@ class CtlTest {
                     .as(line + "\n" + result.out() + result.err())
                     .isEqualTo(line.matches("peers rm .*|config diff .*|health raft") ? 2 : 0);
             assertThat(result.out()).as(line).contains(parts[1].replace("CID", CID));
-            run.add(parts[0].replaceFirst("^((peers|pin|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
+            run.add(parts[0].replaceFirst("^((peers|pin|name|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
         }
         Set<String> listed = new TreeSet<>();
         Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/reference/ctl.md")));

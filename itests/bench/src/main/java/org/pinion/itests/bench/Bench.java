@@ -54,6 +54,7 @@ public final class Bench {
             "import",
             "tokens",
             "users",
+            "publish",
             "gc",
             "healing",
             "relay",
@@ -129,6 +130,7 @@ public final class Bench {
             case "search" -> new SearchBench(folder.resolve("search"), table).run();
             case "lists" -> new ListBench(folder.resolve("lists"), table).run();
             case "import" -> new ImportBench(folder.resolve("import"), table).run();
+            case "publish" -> new PublishBench(folder.resolve("publish"), table).run();
             case "users" -> new UsersBench(folder.resolve("users"), table).run();
             case "tokens" -> new TokenBench(folder.resolve("tokens"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();

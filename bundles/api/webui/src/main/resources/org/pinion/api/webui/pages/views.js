@@ -19,6 +19,7 @@ import {audit} from './audit.js';
 import {hasRole, me} from './identity.js';
 import {maintenance} from './maintenance.js';
 import {metrics} from './metrics.js';
+import {names} from './names.js';
 import {overview} from './overview.js';
 import {peers} from './peers.js';
 import {pin} from './pin.js';
@@ -43,6 +44,7 @@ const administrators = () => hasRole('admin');
 const VIEWS = [
   {name: 'overview', title: 'Overview', draw: overview, isOffered: wholeCluster},
   {name: 'pins', title: 'Pins', draw: (context) => (context.rest.length ? pin : pins)(context), isOffered: everybody},
+  {name: 'names', title: 'Names', draw: names, isOffered: wholeCluster},
   {name: 'peers', title: 'Peers', draw: peers, isOffered: wholeCluster},
   {name: 'maintenance', title: 'Maintenance', draw: maintenance, isOffered: wholeCluster},
   {name: 'activity', title: 'Activity', draw: activity, isOffered: everybody},
