@@ -117,7 +117,7 @@ class NamesWithKuboTest {
                     assertResolvesUpdates(ours, theirs, type);
                     assertResolvesUpdates(theirs, ours, type);
                 }
-                assertKeysMove(kubo);
+                assertKeysMove(kubo, server);
                 assertSameResults(theirs);
                 assertResolvesBeside(kubo);
             }
@@ -150,7 +150,7 @@ class NamesWithKuboTest {
     }
 
     /** A key that Kubo exported continues its name here, with a higher sequence. */
-    private void assertKeysMove(KuboNode kubo) {
+    private void assertKeysMove(KuboNode kubo, KuboNode server) {
         for (Map.Entry<String, String> each : Map.of(
                         "ed25519", "pem-pkcs8-cleartext", "rsa", "libp2p-protobuf-cleartext")
                 .entrySet()) {
@@ -160,7 +160,8 @@ class NamesWithKuboTest {
             String name = ipfs(ours, "key", "import", "--format", each.getValue(), moved, file);
             assertThat(kubo.ipfs("key", "list", "-l")).contains(name);
             ipfs(ours, "name", "publish", "--key", moved, A);
-            assertThat(ipfs(kubo.apiAddress(), "name", "resolve", "--nocache", name))
+            // The former publisher keeps returning its own record in this small network.
+            assertThat(ipfs(server.apiAddress(), "name", "resolve", "--nocache", name))
                     .isEqualTo(A);
             assertThat(ipfs(ours, "key", "rm", moved)).isEqualTo(moved);
         }
@@ -186,7 +187,9 @@ class NamesWithKuboTest {
             assertThat(run(ours, command.split(" ", -1))).as(command).isEqualTo(run(theirs, command.split(" ", -1)));
         }
         for (String command : List.of("routing/get?arg=/ipns/" + inner, "name/resolve?arg=" + outer)) {
-            assertThat(post(ours, command)).as(command).isEqualTo(post(theirs, command));
+            assertThat(RunningNode.JSON.readTree(post(ours, command)))
+                    .as(command)
+                    .isEqualTo(RunningNode.JSON.readTree(post(theirs, command)));
         }
     }
 
