@@ -380,7 +380,7 @@
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
     <feature>pinion-snakeyaml</feature>
-    <bundle start-level="70">mvn:org.pinion/org.pinion.denylist/${project.version}</bundle>
+    <bundle start-level="65">mvn:org.pinion/org.pinion.denylist/${project.version}</bundle>
   </feature>
   <feature name="pinion-acme" description="Certificates from an ACME server" version="${project.version}">
     <feature>pinion-api-server</feature>

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.RunningNode;
@@ -110,6 +111,11 @@ class ExposedGatewayTest {
         return root;
     }
 
+    private static String refusal(Program.Result result) {
+        assertThat(result.exitCode()).isNotZero();
+        return result.out() + result.err();
+    }
+
     private static String child(String root, String name) throws IOException, InterruptedException {
         return new ObjectMapper()
                 .readTree(holder.get("/content/stat?path=" + root + "/" + name).body())
@@ -120,7 +126,7 @@ class ExposedGatewayTest {
     @Test
     void aPeerWhoseGatewayPortIsTakenRunsAndSaysSo() {
         assertThat(holder.log()).contains("api=gateway cannot be opened");
-        await("the problem is reported", () -> holder.ctl("health").out().contains("gateway cannot listen"));
+        await("the problem is reported", () -> holder.log().contains("problem api-not-listening: API gateway"));
     }
 
     @Test
@@ -165,8 +171,8 @@ class ExposedGatewayTest {
                 "the holder has the rule",
                 () -> holder.get("/content/cat?path=" + file).status() == 410);
         assertThat(holder.ctl("block", "ls").expectSuccess()).contains(file, "a test");
-        assertThat(holder.ctl("pin", "add", file).err()).contains(Denylist.REFUSAL);
-        assertThat(holder.ctl("add", folder.resolve("blocked/a.txt").toString()).err())
+        assertThat(refusal(holder.ctl("pin", "add", file))).contains(Denylist.REFUSAL);
+        assertThat(refusal(holder.ctl("add", folder.resolve("blocked/a.txt").toString())))
                 .contains(Denylist.REFUSAL);
         assertThat(rpc(holder, "cat?arg=" + file)).contains(Denylist.REFUSAL);
         assertThat(rpc(holder, "pin/ls")).contains(root, file);
@@ -203,6 +209,6 @@ class ExposedGatewayTest {
         }
         assertThat(front.get("/content/tar?path=" + root).status()).isEqualTo(410);
         assertThat(get("/ipfs/" + root + "/a.txt").body()).isEqualTo("withheld");
-        assertThat(front.ctl("block", "add", "nonsense").err()).contains("not a valid rule");
+        assertThat(refusal(front.ctl("block", "add", "nonsense"))).contains("not a valid rule");
     }
 }

@@ -155,7 +155,9 @@ final class SiteBench {
             compareNames("Kubo: ", url, "http://127.0.0.1:" + port + "/ipns/" + name);
             double before = ProcessUse.megabytes(kubo.pid(), "VmRSS");
             writeList(cid);
-            Files.copy(list, Files.createDirectories(home.resolve("denylists")).resolve("long.deny"));
+            Files.copy(
+                    list,
+                    Files.createDirectories(home.resolve("repo/denylists")).resolve("long.deny"));
             kubo.restart();
             awaitStatus(url, 410);
             table.row("Kubo: files by CID with the denylist", "requests/s", rate(url, ROUND.multipliedBy(3)));

@@ -302,6 +302,10 @@ class GatewayComparisonTest {
                 answer.put(name, String.join(", ", response.headers().allValues(name)));
             }
         }
+        if (response.statusCode() == 404) {
+            // Unlike Kubo, we forbid caches to keep it, because a pin or a name can appear at any time.
+            answer.remove("cache-control");
+        }
         if (content) {
             answer.put("content", response.body());
         }
