@@ -132,7 +132,7 @@ class TeamClientsTest {
         assertThat(details).contains("1 of 1 allowed pins are used");
         assertThat(team.peer()
                         .ctl("--token", carol, "pin", "add", "bafkqaatine")
-                        .err())
+                        .out())
                 .contains(details);
         for (int port : new int[] {team.proxyPort(), team.rpcPort()}) {
             assertThat(ipfs(port, carol, "pin", "add", "bafkqaatine").err()).contains(details);
