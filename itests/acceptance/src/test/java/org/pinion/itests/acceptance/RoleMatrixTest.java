@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.RouteDeclarations.Declared;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ComponentBundle;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -61,6 +63,8 @@ class RoleMatrixTest {
     private static final Path PAGE = Path.of("../../docs/reference/roles.md");
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> ROLES = List.of("none", "read", "add", "own", "manage", "admin");
+    private static final Pattern STARTING =
+            Pattern.compile("(Installed|Resolved|Starting).*org\\.pinion\\.(?!.*Hosts)");
     private static final String MONITOR_KEY = "key-of-the-monitoring-system-0123456789";
 
     /** The names of the operator's pins, which callers who are limited to their own pins must never see. */
@@ -96,6 +100,16 @@ class RoleMatrixTest {
         deployTheManualsAuthenticator(deploy.resolve("monitor.jar"));
         peer.with("MONITOR_KEY", MONITOR_KEY).start();
         peerId = peer.id();
+        Await.until(
+                "the shell and all bundles have started",
+                LIMIT,
+                () -> {
+                    // These start after the peer is ready.
+                    Program.Result listed = peer.service("shell", "-c", "bundle:list -s");
+                    boolean starting = listed.out().lines().anyMatch(STARTING.asPredicate());
+                    return listed.exitCode() == 0 && !starting ? "" : listed.out() + listed.err();
+                },
+                peer::log);
 
         String tokens = ROLES.stream()
                 .skip(1)
