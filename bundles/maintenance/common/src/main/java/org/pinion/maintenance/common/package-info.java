@@ -13,7 +13,7 @@
  */
 /** The library that the maintenance bundles share: bounded waits, texts for users, and the fields of peers' documents. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.maintenance.common;
 

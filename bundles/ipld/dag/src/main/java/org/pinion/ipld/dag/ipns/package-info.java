@@ -13,7 +13,7 @@
  */
 /** IPNS records: parsing, verification and selection. Pure functions for any thread. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.ipld.dag.ipns;
 
