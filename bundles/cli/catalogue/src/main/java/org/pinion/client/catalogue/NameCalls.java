@@ -107,7 +107,8 @@ final class NameCalls {
     void awaitSwitch(String rest) {
         String shown = "";
         try (JsonRows rows = open("POST", rest + "&wait-timeout=" + encode(call.option("wait-timeout")), new byte[0])) {
-            while (call.unlessInterrupted(rows).next()) {
+            // The first report comes before any peer has had time to pin.
+            for (boolean isFirst = true; call.unlessInterrupted(rows).next(); isFirst = false) {
                 Object row = rows.row();
                 String message = RowPrinter.line(JsonRows.text(row, "message"));
                 if (JsonRows.text(row, "switched").equals("true")) {
@@ -118,7 +119,7 @@ final class NameCalls {
                                     + "\n");
                     return;
                 }
-                if (!message.equals(shown) && !call.flag("quiet")) {
+                if (!isFirst && !message.equals(shown) && !call.flag("quiet")) {
                     note(message);
                     shown = message;
                 }
@@ -139,6 +140,7 @@ final class NameCalls {
         if (!text.isEmpty()) {
             call.output().flush();
             call.surroundings().progress().println(RowPrinter.line(text));
+            call.surroundings().progress().flush();
         }
     }
 
