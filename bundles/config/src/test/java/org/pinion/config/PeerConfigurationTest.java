@@ -84,7 +84,7 @@ class PeerConfigurationTest {
         start();
 
         assertThat(framework.configurations())
-                .hasSize(22)
+                .hasSize(25)
                 .containsEntry(
                         "org.pinion.pintracker.stateless",
                         new Hashtable<>(Map.of(
@@ -135,7 +135,7 @@ class PeerConfigurationTest {
         start().close();
 
         assertThat(framework.services()).isEmpty();
-        assertThat(framework.configurations()).hasSize(22);
+        assertThat(framework.configurations()).hasSize(25);
     }
 
     @Test

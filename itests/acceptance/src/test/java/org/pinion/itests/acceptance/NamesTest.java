@@ -138,7 +138,7 @@ class NamesTest {
                 .isEqualTo("requested");
         assertThat(run(invited, ci, "publish", folder.resolve("blog").toString(), "--name", "docs")
                         .out())
-                .contains("needs the role manage");
+                .contains("no access to the name");
         run(invited, ada, "pin", "rm", "--no-status", requested).expectSuccess();
         awaitUnpinned(requested);
     }

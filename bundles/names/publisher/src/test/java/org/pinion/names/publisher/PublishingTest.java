@@ -242,11 +242,11 @@ class PublishingTest {
         assertThat(first.column("name", "NameList")).containsExactly("blog");
         assertThat(first.column("author", "NameHistory", "name=blog")).containsExactly("ci");
         for (String operation : List.of("NameGet", "NameHistory", "NamePublish", "NameRollback", "NameRemove")) {
-            assertThatThrownBy(() -> first.call(operation, "name=docs")).hasMessageContaining("needs the role manage");
+            assertThatThrownBy(() -> first.call(operation, "name=docs")).hasMessageContaining("no access to the name");
         }
         first.caller = Caller.user("ada", Role.OWN, "token");
         assertThat(first.column("name", "NameList")).isEmpty();
-        assertThatThrownBy(() -> first.publish("two")).hasMessageContaining("needs the role manage");
+        assertThatThrownBy(() -> first.publish("two")).hasMessageContaining("no access to the name");
         first.caller = Caller.user("ada", Role.MANAGE, "token");
         assertThat(first.column("name", "NameList")).containsExactly("blog", "docs");
     }

@@ -112,7 +112,8 @@ public final class NameRequests {
         if (!isPermitted) {
             throw new ClusterException(
                     ErrorCode.FORBIDDEN,
-                    "the name " + name + " needs the role manage, or a token that is limited to publishing it");
+                    "no access to the name " + name + "; use the role manage, or a token created with --publish "
+                            + name);
         }
         return store().get(name);
     }
