@@ -13,6 +13,7 @@
  */
 package org.pinion.names.publisher;
 
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
@@ -65,6 +67,16 @@ final class SimulatedCluster {
                 .sorted()
                 .forEach(id -> peers.add(new SimulatedPeer(this, id, folder.resolve(id.toString()))));
         peers.forEach(peer -> peer.start(""));
+    }
+
+    /** Implements an interface with one function for each method that is called. */
+    static <T> T stub(Class<T> type, Map<String, Function<Object[], ?>> methods, Class<?>... more) {
+        Class<?>[] types = Stream.concat(Stream.of(type), Stream.of(more)).toArray(Class<?>[]::new);
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                types,
+                (self, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method.getName())
+                        .apply(arguments)));
     }
 
     static Cid cid(String content) {

@@ -13,7 +13,8 @@
  */
 package org.pinion.names.publisher;
 
-import java.lang.reflect.Proxy;
+import static org.pinion.names.publisher.SimulatedCluster.stub;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -94,16 +95,6 @@ final class SimulatedPeer {
         this.cluster = cluster;
         this.id = id;
         this.folder = folder;
-    }
-
-    /** Implements an interface with one function for each method that is called. */
-    private static <T> T stub(Class<T> type, Map<String, Function<Object[], ?>> methods, Class<?>... more) {
-        Class<?>[] types = Stream.concat(Stream.of(type), Stream.of(more)).toArray(Class<?>[]::new);
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                types,
-                (self, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method.getName())
-                        .apply(arguments)));
     }
 
     private <T> void provide(Class<T> type, Map<String, Function<Object[], ?>> methods, Class<?>... more) {
