@@ -13,6 +13,7 @@
  */
 package org.pinion.cluster.host;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -206,6 +208,17 @@ public final class RoutedHost implements Host {
     @Override
     public List<NetworkHistogram> histograms() {
         return host.histograms();
+    }
+
+    @Override
+    public void listenWithTls(List<Multiaddr> addresses, Supplier<@Nullable SSLContext> certificate)
+            throws IOException {
+        host.listenWithTls(addresses, certificate);
+    }
+
+    @Override
+    public void alsoAnnounce(List<Multiaddr> addresses) {
+        host.alsoAnnounce(addresses);
     }
 
     @Override

@@ -52,8 +52,6 @@ class UnsupportedListenAddressesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "/ip4/0.0.0.0/tcp/4002/tls/ws",
-                "/ip6/::/tcp/4002/wss",
                 "/ip4/0.0.0.0/udp/4001/quic-v1/webtransport",
                 "/ip4/0.0.0.0/udp/4001/webrtc-direct",
                 "/ip4/0.0.0.0/udp/4001/quic",
@@ -65,6 +63,15 @@ class UnsupportedListenAddressesTest {
                 .singleElement()
                 .asString()
                 .contains("ipfs_connector.embedded.listen_multiaddresses: " + address + " is not supported");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/ip4/0.0.0.0/tcp/4002/tls/ws", "/ip6/::/tcp/4002/wss"})
+    void saysThatASecureWebSocketNeedsACertificate(String address) {
+        assertThat(warnings(read(EMBEDDED, TCP, address)))
+                .singleElement()
+                .asString()
+                .contains(address + " is ignored without a certificate", "ssl_acme");
     }
 
     @Test
