@@ -99,7 +99,7 @@
     <module>bundles/names/resolver</module>
     <module>bundles/names/publisher</module>
     <module>bundles/denylist</module>
-    <module>bundles/acme</module>
+    <module>bundles/api/acme</module>
     <module>bundles/api/ipfsproxy</module>
     <module>bundles/observations/metrics</module>
     <module>bundles/observations/tracing</module>
@@ -516,7 +516,7 @@
       </dependency>
       <dependency>
         <groupId>org.pinion</groupId>
-        <artifactId>org.pinion.acme</artifactId>
+        <artifactId>org.pinion.api.acme</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

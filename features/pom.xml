@@ -72,7 +72,7 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
-      <artifactId>org.pinion.acme</artifactId>
+      <artifactId>org.pinion.api.acme</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

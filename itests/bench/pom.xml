@@ -61,11 +61,10 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.maintenance.rebalance</artifactId>
     </dependency>
-    <!-- the messages of a crowd -->
+    <!-- the messages of a crowd, and the pins in generated requests -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <scope>runtime</scope>
     </dependency>
   </dependencies>
 </project>

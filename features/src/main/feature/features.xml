@@ -382,10 +382,10 @@
     <feature>pinion-snakeyaml</feature>
     <bundle start-level="65">mvn:org.pinion/org.pinion.denylist/${project.version}</bundle>
   </feature>
-  <feature name="pinion-acme" description="Certificates from an ACME server" version="${project.version}">
+  <feature name="pinion-api-acme" description="Certificates from an ACME server" version="${project.version}">
     <feature>pinion-api-server</feature>
     <feature>pinion-bouncycastle-pkix</feature>
-    <bundle start-level="85">mvn:org.pinion/org.pinion.acme/${project.version}</bundle>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.api.acme/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">
     <feature>pinion-bouncycastle-pkix</feature>
@@ -557,6 +557,6 @@
     <feature>pinion-names-resolver</feature>
     <feature>pinion-names-publisher</feature>
     <feature>pinion-denylist</feature>
-    <feature>pinion-acme</feature>
+    <feature>pinion-api-acme</feature>
   </feature>
 </features>

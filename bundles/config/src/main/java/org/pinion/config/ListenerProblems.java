@@ -16,12 +16,11 @@ package org.pinion.config;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.config.check.UnauthenticatedListeners.Finding;
 import org.pinion.config.live.RunningConfig;
 import org.pinion.spi.access.ApiAuthentication;
@@ -30,6 +29,8 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
 
 /** Reports the {@link org.pinion.config.check.UnauthenticatedListeners} of the running configuration as a health problem. Any thread. */
 @Component(service = ProblemSource.class)
@@ -38,20 +39,26 @@ public final class ListenerProblems implements ProblemSource {
 
     private final LiveConfig config;
     private final LastingProblem problem;
-
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    volatile @Nullable ApiAuthentication authentication;
+    private final Parts parts;
+    private final Part<ApiAuthentication> authentication;
 
     /** Creates a source that reports on the given running configuration. */
     @Activate
-    public ListenerProblems(@Reference LiveConfig config, @Reference Executors executors) {
+    public ListenerProblems(BundleContext context, @Reference LiveConfig config, @Reference Executors executors) {
         this.config = config;
         this.problem = new LastingProblem(CODE, Duration.ZERO, executors);
+        parts = new Parts(context);
+        authentication = parts.of(ApiAuthentication.class);
+    }
+
+    @Deactivate
+    void close() {
+        parts.close();
     }
 
     @Override
     public List<Problem> problems() {
-        ApiAuthentication state = authentication;
+        ApiAuthentication state = authentication.now();
         boolean hasUsers = state != null && state.isInUse();
         List<Finding> open = config instanceof RunningConfig running ? running.unauthenticated(hasUsers) : List.of();
         // Pings carry 512 characters of a problem's text, so the remedy for each section is left to config check.

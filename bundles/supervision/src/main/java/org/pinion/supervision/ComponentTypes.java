@@ -82,7 +82,10 @@ final class ComponentTypes {
         String rest = pid.substring(PREFIX.length());
         int dot = rest.indexOf('.');
         String type = dot < 0 ? "" : rest.substring(0, dot);
-        return BY_CONTRACT.containsValue(type) || type.equals("observations") || type.equals("maintenance") ? type : "";
+        return BY_CONTRACT.containsValue(type)
+                        || Set.of("observations", "maintenance", "names").contains(type)
+                ? type
+                : "";
     }
 
     /** The name within the type of a component or PID: {@code org.pinion.informer.disk.DiskInformer} is {@code disk}. */

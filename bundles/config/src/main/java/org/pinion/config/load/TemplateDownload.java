@@ -31,7 +31,7 @@ import org.pinion.spi.names.PathDownloader;
 /** Downloads a follower's template: from a URL, or from an IPFS path with a temporary embedded node. */
 final class TemplateDownload {
     private static final String NODE = "ipfs_connector.embedded";
-    private static final String RESOLVER = "maintenance.resolver";
+    private static final String RESOLVER = "names.resolver";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private TemplateDownload() {}

@@ -38,11 +38,12 @@ public final class Schema {
             "allocator",
             "informer",
             "maintenance",
+            "names",
             "observations",
             "datastore");
 
     /** The types of which several components run at once. */
-    public static final Set<String> MANY = Set.of("api", "access", "informer", "maintenance", "observations");
+    public static final Set<String> MANY = Set.of("api", "access", "informer", "maintenance", "names", "observations");
 
     /** The section {@code cluster}. This bundle declares it, because it reads the secret and the identity from it. */
     public static final Section CLUSTER = clusterSection();
@@ -60,7 +61,7 @@ public final class Schema {
 
     /** Whether a declared section runs with its defaults even if the file lacks it, as earlier files do. */
     public static boolean runsByDefault(String type, String name) {
-        return type.equals("maintenance") || (type.equals("access") && name.equals("audit"));
+        return type.equals("maintenance") || type.equals("names") || (type.equals("access") && name.equals("audit"));
     }
 
     private static Section clusterSection() {

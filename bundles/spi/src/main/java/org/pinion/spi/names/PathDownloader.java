@@ -38,7 +38,7 @@ public interface PathDownloader {
      *
      * @param folder where the node keeps its key, and the resolver the records that it has seen
      * @param node the properties of the section {@code ipfs_connector.embedded}
-     * @param resolver the properties of the section {@code maintenance.resolver}
+     * @param resolver the properties of the section {@code names.resolver}
      * @param timeout for the whole download
      */
     record Request(

@@ -69,7 +69,7 @@ class NamesTest {
 
     private static void configure(ObjectNode json) {
         json.withObject("/api/restapi/basic_auth_credentials").put("admin", "secret");
-        json.withObject("/maintenance/names").put("min_poll_interval", "1s");
+        json.withObject("/names/publisher").put("min_poll_interval", "1s");
     }
 
     @AfterAll

@@ -61,7 +61,7 @@ class PublishedSiteTest {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
         int port = TestPeer.freePort();
         try (TestCluster cluster = TestCluster.of(
-                2, folder, json -> json.withObject("/maintenance/names").put("secret", "ab".repeat(32)))) {
+                2, folder, json -> json.withObject("/names/publisher").put("secret", "ab".repeat(32)))) {
             TestPeer publisher = cluster.peer(0);
             TestPeer server = cluster.peer(1);
             server.changeConfiguration(json -> json.withObject("/api/gateway")

@@ -129,9 +129,12 @@ class CodeRulesTest {
                 .check(code);
     }
 
+    /** acme4j is built on it, and is loaded only for an order. */
     @Test
     void theSlowHttpClientOfTheJdkIsNotUsed() {
         noClasses()
+                .that()
+                .resideOutsideOfPackage("org.pinion.api.acme")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("java.net.http..")

@@ -134,6 +134,8 @@ class ComponentsTest {
         assertThat(component.provided())
                 .allMatch(service -> service.startsWith("org.pinion.spi.")
                         || service.startsWith("org.pinion.libp2p.api.")
+                        // The gateway and the content endpoints share it through their library.
+                        || service.equals("org.pinion.api.common.ClusterReads")
                         || service.equals("org.apache.felix.service.command.CommandSessionListener")
                         || service.startsWith(component.row().rootPackage() + "."));
     }

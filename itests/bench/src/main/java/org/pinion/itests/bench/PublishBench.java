@@ -84,7 +84,7 @@ final class PublishBench {
             json.withObject("/api/gateway")
                     .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPorts.get(index));
             json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPorts.get(index));
-            json.withObject("/maintenance/names").put("secret", TestCluster.SECRET);
+            json.withObject("/names/publisher").put("secret", TestCluster.SECRET);
         });
     }
 

@@ -115,7 +115,7 @@ public final class DnsServer implements AutoCloseable {
         return this;
     }
 
-    /** The address as the setting {@code maintenance.resolver.dns_servers} takes it. */
+    /** The address as the setting {@code names.resolver.dns_servers} takes it. */
     public String address() {
         return "/ip4/127.0.0.1/udp/" + port;
     }

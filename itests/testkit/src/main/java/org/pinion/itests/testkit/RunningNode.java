@@ -170,8 +170,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         references.add(activate(
                 "org.pinion.names.resolver.ResolverComponent",
                 TestSection.of(
-                        "maintenance.resolver",
-                        Map.of("dns.servers", new String[] {dnsServer}, "dns.timeout", "100ms"))));
+                        "names.resolver", Map.of("dns.servers", new String[] {dnsServer}, "dns.timeout", "100ms"))));
         publish(services, NameResolver.class);
         publish(services, IpnsRouting.class);
         references.add(construct("org.pinion.api.server.SectionReader", Map.of()));

@@ -23,14 +23,18 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.tls.SystemTrust;
 
 /** Requests JSON documents from the issuer, with bounds on time and size, and without following redirects. Blocks. */
 final class IssuerHttp {
@@ -41,6 +45,7 @@ final class IssuerHttp {
 
     private final Lane timers;
     private final Executors executors;
+    private volatile @Nullable SSLSocketFactory sockets;
 
     /**
      * A response.
@@ -79,8 +84,25 @@ final class IssuerHttp {
         return send(url, encode(form), authorization);
     }
 
+    /** An issuer inside an organization often has its certificate from an authority that only the system knows. */
+    private SSLSocketFactory sockets() throws IOException {
+        SSLSocketFactory factory = sockets;
+        if (factory == null) {
+            try {
+                factory = SystemTrust.context(System.getenv()).getSocketFactory();
+            } catch (GeneralSecurityException e) {
+                throw new IOException("the trusted certificate authorities cannot be read: " + e.getMessage(), e);
+            }
+            sockets = factory;
+        }
+        return factory;
+    }
+
     private Response send(URI url, @Nullable String form, String authorization) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
+        if (connection instanceof HttpsURLConnection https) {
+            https.setSSLSocketFactory(sockets());
+        }
         connection.setConnectTimeout((int) TIMEOUT.toMillis());
         connection.setReadTimeout((int) TIMEOUT.toMillis());
         connection.setInstanceFollowRedirects(false);

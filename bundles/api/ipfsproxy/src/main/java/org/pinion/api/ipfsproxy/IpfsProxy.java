@@ -89,7 +89,7 @@ public final class IpfsProxy implements HttpApi {
         this.settings = reader.read(PID, ProxySettings.listeners(section));
         this.access = AccessSettings.of(section);
         this.parts = new Parts(context);
-        this.node = new Node(own.node(), System.getenv(), new NodeCredentials(context, parts, own.node())::header);
+        this.node = new Node(own.node(), System.getenv(), new NodeCredentials(parts, own.node())::header);
         this.headers = new NodeHeaders(node, own, executors.clock());
         this.origins = new NodeOriginPolicy(node);
         this.pins = new ClusterPinCommands(parts);

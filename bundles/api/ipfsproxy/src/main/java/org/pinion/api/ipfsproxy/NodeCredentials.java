@@ -15,9 +15,6 @@ package org.pinion.api.ipfsproxy;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Caller;
@@ -33,12 +30,12 @@ import org.pinion.spi.part.Parts;
  * and gets the peer's internal token for such a client. Any thread.
  */
 final class NodeCredentials {
-    private final BundleContext context;
+    private final Part<HttpListening> ownApi;
     private final Part<ApiAuthentication> authentication;
     private final NodeAddress node;
 
-    NodeCredentials(BundleContext context, Parts parts, NodeAddress node) {
-        this.context = context;
+    NodeCredentials(Parts parts, NodeAddress node) {
+        this.ownApi = parts.of(HttpListening.class, "(pinion.api=kuborpc)");
         this.authentication = parts.of(ApiAuthentication.class);
         this.node = node;
     }
@@ -55,20 +52,8 @@ final class NodeCredentials {
     }
 
     private boolean isOwnApi() {
-        try {
-            for (ServiceReference<HttpListening> reference : context.getServiceReferences(HttpListening.class, null)) {
-                HttpListening api = context.getService(reference);
-                if (api != null) {
-                    context.ungetService(reference);
-                    if (api.api().equals("kuborpc")) {
-                        return api.addresses().stream().anyMatch(listener -> reaches(node, listener));
-                    }
-                }
-            }
-            return false;
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("no filter was given", e);
-        }
+        HttpListening api = ownApi.now();
+        return api != null && api.addresses().stream().anyMatch(listener -> reaches(node, listener));
     }
 
     /** Whether a connection to the node is sure to end at that listener. A host name could also lead to another program. */

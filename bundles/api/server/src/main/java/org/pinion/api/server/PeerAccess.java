@@ -14,9 +14,7 @@
 package org.pinion.api.server;
 
 import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIPLE;
-import static org.osgi.service.component.annotations.ReferenceCardinality.OPTIONAL;
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
-import static org.osgi.service.component.annotations.ReferencePolicyOption.GREEDY;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -41,6 +39,8 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
 
 /** Connects the {@link AccessControl} of all APIs to the peer's authenticators, audit log and folder. Thread-safe. */
 @Component(
@@ -58,16 +58,16 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     private final AccessControl control;
     private final LastingProblem missing;
     private final LastingProblem unsaved;
-
-    @Reference(cardinality = OPTIONAL, policy = DYNAMIC, policyOption = GREEDY)
-    volatile @Nullable AuditLog audit;
+    private final Parts parts;
 
     /** Reads whether authentication has been in use. */
     @Activate
-    public PeerAccess(@Reference Executors executors, @Reference PeerFolder folder) {
+    public PeerAccess(BundleContext context, @Reference Executors executors, @Reference PeerFolder folder) {
+        parts = new Parts(context);
+        Part<AuditLog> audit = parts.of(AuditLog.class);
         file = folder.own().resolve(FILE);
         writes = executors.lane("api.server.access", 1);
-        control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, () -> audit);
+        control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, audit::now);
         missing = new LastingProblem("authenticator-missing", PATIENCE, executors);
         unsaved = new LastingProblem("authentication-not-saved", Duration.ZERO, executors);
     }
@@ -134,5 +134,6 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     @Deactivate
     void close() {
         writes.close();
+        parts.close();
     }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.api.server.dispatch.StartPages;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -247,7 +248,8 @@ final class ServerRegistry implements ProblemSource {
             }
             published = now;
             ServiceRegistration<HttpListening> before = registration;
-            registration = bundles.registerService(HttpListening.class, now, null);
+            registration = bundles.registerService(
+                    HttpListening.class, now, FrameworkUtil.asDictionary(Map.of("pinion.api", now.api())));
             unregister(before);
         }
 

@@ -66,7 +66,11 @@ final class Surroundings implements Executors {
     }
 
     PeerAccess access(Path folder) {
-        return new PeerAccess(this, new PeerFolder() {
+        BundleContext withoutServices = (BundleContext) Proxy.newProxyInstance(
+                Surroundings.class.getClassLoader(),
+                new Class<?>[] {BundleContext.class},
+                (proxy, method, words) -> null);
+        return new PeerAccess(withoutServices, this, new PeerFolder() {
             @Override
             public Path root() {
                 return folder;

@@ -113,7 +113,7 @@ final class SimulatedPeer {
         EventLog events = stub(EventLog.class, Map.of("publish", event -> true));
         component = new NamesComponent(
                 services.context(),
-                TestSection.of("maintenance.names"),
+                TestSection.of("names.publisher"),
                 secrets,
                 new TestFolder(folder),
                 events,

@@ -122,7 +122,7 @@ final class DnsLinkClient {
         throw new ClusterException(
                 ErrorCode.UNAVAILABLE,
                 "the lookup of " + name.toString(true) + " failed: " + String.join("; ", reasons)
-                        + "; check the domain's name servers and maintenance.resolver.dns_servers");
+                        + "; check the domain's name servers and names.resolver.dns_servers");
     }
 
     private static Timed<IpfsPath> choose(String domain, List<TXTRecord> records, long aliasTtlSeconds) {

@@ -40,7 +40,7 @@ import org.pinion.spi.part.Parts;
 
 /** Offers name resolution and IPNS routing to other bundles. It is activated by its first user. */
 @Component(
-        name = "org.pinion.maintenance.resolver",
+        name = "org.pinion.names.resolver",
         service = {NameResolver.class, IpnsRouting.class},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class ResolverComponent implements NameResolver, IpnsRouting {

@@ -22,7 +22,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.SectionValues;
 
 /**
- * The section {@code maintenance.resolver}.
+ * The section {@code names.resolver}.
  *
  * @param dnsServers empty for those of the operating system, or for Kubo's
  * @param dnsTimeout for one response of one server

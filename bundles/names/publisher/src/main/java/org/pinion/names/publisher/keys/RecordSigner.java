@@ -42,7 +42,7 @@ public final class RecordSigner {
     /** What an operator does about a peer that cannot decrypt the keys. */
     public static final String REMEDY =
             "list your peers in consensus.crdt.trusted_peers instead of \"*\", or set the same"
-                    + " maintenance.names.secret on all of them; if no peer has the secret, restore pinion/name-secrets from a backup";
+                    + " names.publisher.secret on all of them; if no peer has the secret, restore pinion/name-secrets from a backup";
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
     private static final String SIGN = "names.sign";

@@ -29,7 +29,7 @@ import org.pinion.spi.config.SectionValues;
 public record NameSettings(
         int keep, Duration ttl, Duration lifetime, Duration republishInterval, Duration minPollInterval) {
     /** The PID of the section. */
-    public static final String PID = "org.pinion.maintenance.names";
+    public static final String PID = "org.pinion.names.publisher";
 
     /** Reads the properties of the component. */
     public static NameSettings of(Map<String, ?> section) {

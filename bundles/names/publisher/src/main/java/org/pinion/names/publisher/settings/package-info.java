@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The section {@code maintenance.names} of service.json. */
+/** The section {@code names.publisher} of service.json. */
 @NullMarked
 package org.pinion.names.publisher.settings;
 

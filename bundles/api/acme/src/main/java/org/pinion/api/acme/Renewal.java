@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.acme;
+package org.pinion.api.acme;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -56,7 +56,7 @@ final class Renewal implements ProblemSource, AutoCloseable {
         this.file = file;
         this.client = client;
         clock = executors.clock();
-        lane = executors.lane("acme", 1);
+        lane = executors.lane("api.acme", 1);
     }
 
     /** Begins, once. Any thread. */

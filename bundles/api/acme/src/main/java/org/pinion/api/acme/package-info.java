@@ -13,6 +13,6 @@
  */
 /** Certificates from an ACME server. */
 @NullMarked
-package org.pinion.acme;
+package org.pinion.api.acme;
 
 import org.jspecify.annotations.NullMarked;

@@ -6,11 +6,11 @@
     <groupId>org.pinion</groupId>
     <artifactId>pinion</artifactId>
     <version>0.1.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>org.pinion.acme</artifactId>
-  <name>Pinion :: acme</name>
+  <artifactId>org.pinion.api.acme</artifactId>
+  <name>Pinion :: api :: acme</name>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.acme;
+package org.pinion.api.acme;
 
 import java.io.IOException;
 import java.io.OutputStreamWriter;
