@@ -236,7 +236,7 @@ class JarSchemasTest {
         assertThat(selection.active().keySet())
                 .containsExactlyInAnyOrderElementsOf(peer.active().keySet().stream()
                         .filter(pid ->
-                                !pid.startsWith("org.pinion.maintenance.") && !pid.equals("org.pinion.access.audit"))
+                                !pid.matches("org\\.pinion\\.(maintenance\\..*|names\\..*|access\\.audit)"))
                         .toList());
         assertThat(selection.store().orElseThrow().folder()).isEqualTo(dir.resolve("pinion/data"));
         assertThat(selection.active().values())

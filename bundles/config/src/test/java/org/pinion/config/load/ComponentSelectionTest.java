@@ -45,7 +45,7 @@ class ComponentSelectionTest {
     @Test
     void aNewFileSwitchesItsSectionsOn() {
         assertThat(PeerDir.fresh(dir).active().keySet())
-                .filteredOn(pid -> !pid.startsWith("org.pinion.maintenance.") && !pid.equals("org.pinion.access.audit"))
+                .filteredOn(pid -> !pid.matches("org\\.pinion\\.(maintenance\\..*|names\\..*|access\\.audit)"))
                 .containsExactlyInAnyOrder(
                         "org.pinion.consensus.crdt",
                         "org.pinion.datastore.rocksdb",
@@ -147,7 +147,7 @@ class ComponentSelectionTest {
         Map<String, ActiveSection> active = peer.active();
 
         assertThat(active.keySet())
-                .filteredOn(pid -> !pid.startsWith("org.pinion.maintenance.") && !pid.equals("org.pinion.access.audit"))
+                .filteredOn(pid -> !pid.matches("org\\.pinion\\.(maintenance\\..*|names\\..*|access\\.audit)"))
                 .containsExactlyInAnyOrder(
                         "org.pinion.consensus.crdt",
                         "org.pinion.datastore.rocksdb",

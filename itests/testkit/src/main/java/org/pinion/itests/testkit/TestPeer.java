@@ -315,9 +315,25 @@ public final class TestPeer implements AutoCloseable {
 
     /** Runs {@code ipfs-cluster-service} on this peer's folder. */
     public Program.Result service(String... arguments) {
+        if (arguments.length > 0 && arguments[0].equals("shell")) {
+            awaitShell();
+        }
         List<String> command = new ArrayList<>(List.of(program()));
         command.addAll(List.of(arguments));
         return Program.run(environment, Path.of("").toAbsolutePath(), InputStream.nullInputStream(), command);
+    }
+
+    /** The shell starts after the peer is ready. If it does not come, the command that needs it reports that. */
+    private void awaitShell() {
+        Path socket = folder().resolve("pinion/shell.sock");
+        long deadline = System.nanoTime() + Duration.ofSeconds(15).toNanos();
+        Await.until(
+                name + " has a shell",
+                START,
+                () -> daemon == null || !daemon.isAlive() || Files.exists(socket) || System.nanoTime() - deadline > 0
+                        ? ""
+                        : "no socket",
+                this::log);
     }
 
     /** Runs a script in this peer's folder, with the programs on the {@code PATH} and directed at this peer. */
