@@ -30,6 +30,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer whose clock is wrong harms nobody. */
+@Extended
 class ClocksTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -43,6 +43,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The console in a real browser, on a running cluster of three. */
+@Extended
 class ConsoleTest {
     private static final List<String> VIEWS =
             List.of("overview", "pins", "peers", "maintenance", "activity", "metrics", "system");

@@ -39,6 +39,7 @@ import org.pinion.itests.testkit.TestPeer;
 /** The pages of Start create a cluster, and the runbooks for CRDT then run on it, all as they stand in the manual. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Extended
 class CrdtRunbooksTest {
     private static final String FIRST_CLUSTER = "start/first-cluster.md";
 
@@ -181,7 +182,6 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(7)
-    @Extended
     void aPeerIsAddedAndItsOnlyCopyMovesToAnotherWhenItIsRemoved() throws Exception {
         Runbook withNewPeer = new Runbook(List.of(a, added)).with("SECRET", secret);
         withNewPeer.run("operate/membership.md", "Add a peer");
@@ -210,7 +210,6 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(8)
-    @Extended
     void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws IOException {
         ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
         assertThat(c.stop()).isZero();
@@ -226,7 +225,6 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(9)
-    @Extended
     void aPinIsRenamedAndAddedAgainWithoutLosingItsOptionsAndIsFoundBySearch() throws Exception {
         NodeContent site =
                 NodeContent.add(a, "a site", "--metadata", "k=v", "--expire-in", "1h", "--rmin", "2", "--rmax", "2");

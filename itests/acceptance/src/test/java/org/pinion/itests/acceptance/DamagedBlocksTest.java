@@ -46,6 +46,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer on RocksDB and one on MVStore hold the same files, and bits flip on their disks. */
+@Extended
 class DamagedBlocksTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int MIB = 1 << 20;

@@ -43,6 +43,7 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.contract.ScanResult;
 
 /** What a peer does with a datastore that a disk or an incomplete copy has damaged. */
+@Extended
 class DamagedStoreTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -86,7 +87,6 @@ class DamagedStoreTest {
     }
 
     @Test
-    @Extended
     void aCorruptLogACorruptTableAndFailingWritesAreProblems() throws Exception {
         try (TestPeer peer = peer(json -> {}).start()) {
             Path store = peer.folder().resolve("pinion/data/rocksdb");
@@ -158,7 +158,6 @@ class DamagedStoreTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "mvstore"})
-    @Extended
     void addedContentSurvivesAPowerLoss(String datastore) throws Exception {
         int rpc = TestPeer.freePort();
         try (TestPeer peer = peer(json -> {

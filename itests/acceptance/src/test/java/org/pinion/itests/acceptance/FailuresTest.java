@@ -36,6 +36,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What goes wrong is named, ends with the right exit code, and leaves nothing half done. */
+@Extended
 class FailuresTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String NOBODY_HAS = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";

@@ -29,6 +29,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Content that is large enough for packs, between the embedded nodes of two peers. */
+@Extended
 class LargeContentTest {
     private static final int BYTES = 48 << 20;
 

@@ -33,6 +33,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Under CRDT, content survives whatever changes its allocations, with a garbage collection on every peer afterwards. */
+@Extended
 class MovingContentTest {
     @TempDir
     static Path folder;

@@ -34,6 +34,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The folders of Raft peers are cut back to what was fsynced; see {@link PowerLoss}. */
+@Extended
 class RaftPowerLossTest {
 
     @TempDir

@@ -34,6 +34,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Three peers under raft, each a process of its own: joining, losing the leader, leaving, and other consensuses before and after. */
+@Extended
 class RaftTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -34,6 +34,7 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** One Raft cluster with default repinning shrinks from five peers to one, in each of the ways in which a peer can go. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Extended
 class RemovingPeersTest {
     @TempDir
     static Path folder;

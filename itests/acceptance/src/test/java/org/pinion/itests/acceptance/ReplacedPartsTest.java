@@ -32,6 +32,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer goes on with another datastore or another tracker than the one it had. */
+@Extended
 class ReplacedPartsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int PINS = 300;

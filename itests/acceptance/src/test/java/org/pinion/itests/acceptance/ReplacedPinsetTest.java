@@ -36,6 +36,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A pin set that is emptied or replaced without an unpin leaves the content on the IPFS node. Each peer has another tracker. */
+@Extended
 class ReplacedPinsetTest {
 
     @TempDir
@@ -55,7 +56,6 @@ class ReplacedPinsetTest {
     }
 
     @Test
-    @Extended
     void theRunbooksForAChangeToRaftAndForDisasterRecoveryKeepTheOnlyCopies() throws Exception {
         startCrdtCluster();
 
@@ -88,7 +88,6 @@ class ReplacedPinsetTest {
     }
 
     @Test
-    @Extended
     void cleanupImportJoiningAndRemovalUnderRaftLeaveTheNodesPins() throws Exception {
         makePeers(RaftPeers::underRaft);
         startBoth();

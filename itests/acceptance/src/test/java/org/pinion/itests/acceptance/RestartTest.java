@@ -37,6 +37,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What a peer knows survives stops, crashes and absences. */
+@Extended
 class RestartTest {
     private static final int PINS = 2_000;
     private static final int CLIENTS = 8;

@@ -29,6 +29,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The pin set of a running peer is saved and brought back, whatever its consensus is. */
+@Extended
 class SavedStateTest {
     private static final int PINS = 3_000;
 

@@ -27,6 +27,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The stored history is compacted while the cluster runs, and a new peer needs none of it. */
+@Extended
 class StoredHistoryTest {
     private static final int CHANGES = 1500;
     private static final int STAY = 5;
