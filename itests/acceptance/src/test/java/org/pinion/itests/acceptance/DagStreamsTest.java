@@ -67,8 +67,8 @@ class DagStreamsTest {
     private static final Cid MISSING = Cid.v1(Cid.RAW, Multihash.sha256("nobody has it".getBytes(UTF_8)));
     private static final int RPC = TestPeer.freePort();
     private static final int GATEWAY = TestPeer.freePort();
-    /** The size of the worker pool of either API. */
-    private static final int WORKERS = 64;
+    /** The size of the worker pool of each API, by its port. */
+    private static final Map<Integer, Integer> WORKERS = Map.of(RPC, 64, GATEWAY, 256);
 
     private static final int FANOUT = 100;
     private static final int LEAF_BYTES = 1000;
@@ -220,7 +220,7 @@ class DagStreamsTest {
     private static void assertWorkersAreReleased(int port, String line, HttpRequest.Builder probe) throws Exception {
         List<Socket> clients = new ArrayList<>();
         try {
-            for (int i = 0; i < WORKERS; i++) {
+            for (int i = 0; i < WORKERS.get(port); i++) {
                 clients.add(open(port, line));
             }
             Await.until(
