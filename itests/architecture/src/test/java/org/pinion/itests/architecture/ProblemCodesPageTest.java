@@ -35,8 +35,8 @@ class ProblemCodesPageTest {
     private static final Pattern HYPHENATED_LITERAL = Pattern.compile("\"([a-z][a-z0-9]*(?:-[a-z0-9]+)+)\"");
     private static final Pattern CONSTANT = Pattern.compile("static final String \\w+ = \"([a-z0-9-]+)\"");
     private static final Pattern INLINE_CODE = Pattern.compile("`([^`]+)`");
-    private static final Set<String> NOT_CODES =
-            Set.of("expire-in", "meta-pin", "clusterdag-pin", "shard-pin", "bad-type", "records-capable", "p2p-circuit");
+    private static final Set<String> NOT_CODES = Set.of(
+            "expire-in", "meta-pin", "clusterdag-pin", "shard-pin", "bad-type", "records-capable", "p2p-circuit");
 
     @Test
     void everyProblemCodeHasARowAndEveryRowACode() throws IOException {
