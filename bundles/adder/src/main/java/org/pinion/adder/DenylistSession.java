@@ -14,15 +14,19 @@
 package org.pinion.adder;
 
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
-import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.denylist.Denylist;
 
 /** Fails an add at its first blocked block, before any peer gets that block. For one thread. */
-record DenylistSession(Session session, Denylist denylist) implements Session {
+final class DenylistSession extends ForwardingSession {
+    private final Denylist denylist;
+
+    private DenylistSession(Session session, Denylist denylist) {
+        super(session);
+        this.denylist = denylist;
+    }
+
     /** Returns the session itself if nothing is blocked. */
     static Session of(Session session, @Nullable Denylist denylist) {
         return denylist == null || denylist.isEmpty() ? session : new DenylistSession(session, denylist);
@@ -31,36 +35,6 @@ record DenylistSession(Session session, Denylist denylist) implements Session {
     @Override
     public void put(Block block, long cumulativeBytes) throws IOException {
         denylist.check(block.cid());
-        session.put(block, cumulativeBytes);
-    }
-
-    @Override
-    public List<PeerId> allocations() {
-        return session.allocations();
-    }
-
-    @Override
-    public List<PeerId> holders() {
-        return session.holders();
-    }
-
-    @Override
-    public boolean takesTreeBlocks() {
-        return session.takesTreeBlocks();
-    }
-
-    @Override
-    public void root(Cid cid) throws IOException {
-        session.root(cid);
-    }
-
-    @Override
-    public void finish(List<Cid> roots) throws IOException {
-        session.finish(roots);
-    }
-
-    @Override
-    public void close() {
-        session.close();
+        super.put(block, cumulativeBytes);
     }
 }

@@ -20,13 +20,11 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.capacity.SizeLimit;
 
 /** Counts the distinct bytes of each root of an add, and stops the add before a block would exceed the limit. For one thread. */
-final class MeteredSession implements Session {
-    private final Session session;
+final class MeteredSession extends ForwardingSession {
     private final SizeLimit limit;
     private final IntConsumer received;
     private final Map<Cid, Long> sizes = new HashMap<>();
@@ -36,8 +34,8 @@ final class MeteredSession implements Session {
     private boolean exact;
 
     MeteredSession(Session session, SizeLimit limit, AddParams params, IntConsumer received) {
+        super(session);
         this.received = received;
-        this.session = session;
         this.limit = limit;
         // An archive can have more or fewer blocks than its root reaches, and inlined blocks do not pass a session.
         exact = !params.format().equals("car") && params.inlineLimitBytes() <= 0;
@@ -52,46 +50,21 @@ final class MeteredSession implements Session {
             limit.check("the added content", bytes);
             received.accept(block.data().length);
         }
-        session.put(block, cumulativeBytes);
+        super.put(block, cumulativeBytes);
     }
 
     @Override
     public void root(Cid cid) throws IOException {
-        session.root(cid);
+        super.root(cid);
         sizes.put(cid, bytes);
         rootsMade++;
         seen = new CidSet();
         bytes = 0;
     }
 
-    @Override
-    public void finish(List<Cid> roots) throws IOException {
-        session.finish(roots);
-    }
-
     /** The size of each root once all are made; empty if the holders have to measure them. */
     Map<Cid, Long> sizes(List<Cid> roots) {
         // A folder that got more entries after its root was made has its blocks in several counts.
         return exact && rootsMade == roots.size() ? sizes : Map.of();
-    }
-
-    @Override
-    public List<PeerId> allocations() {
-        return session.allocations();
-    }
-
-    @Override
-    public List<PeerId> holders() {
-        return session.holders();
-    }
-
-    @Override
-    public boolean takesTreeBlocks() {
-        return session.takesTreeBlocks();
-    }
-
-    @Override
-    public void close() {
-        session.close();
     }
 }

@@ -59,7 +59,7 @@ public final class PinJsonReader {
     private final PinType defaultType;
     private final int defaultDepth;
     private final Consumer<OffsetDateTime> timeListener;
-    private final BoundedCache<String, PeerId> peers = new BoundedCache<>(PeerId::parse);
+    private final ConversionCache<String, PeerId> peers = new ConversionCache<>(PeerId::parse);
 
     // Consecutive rows often have the same time.
     private String lastTimeText = "";

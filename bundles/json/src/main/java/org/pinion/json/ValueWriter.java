@@ -32,8 +32,8 @@ final class ValueWriter {
 
     private final Function<Instant, ZoneOffset> offsets;
     private final boolean legacy;
-    private final BoundedCache<PeerId, SerializedString> peerTexts =
-            new BoundedCache<>(peer -> new SerializedString(peer.toString()));
+    private final ConversionCache<PeerId, SerializedString> peerTexts =
+            new ConversionCache<>(peer -> new SerializedString(peer.toString()));
 
     // Consecutive rows often have the same time.
     private @Nullable Instant lastTime;

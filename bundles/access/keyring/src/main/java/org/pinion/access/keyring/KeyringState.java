@@ -14,10 +14,9 @@
 package org.pinion.access.keyring;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.maintenance.common.Documents;
 import org.pinion.spi.config.ClusterSecrets;
 
@@ -47,12 +46,9 @@ record KeyringState(String current, String next, String previous, String obstacl
         if (secret.isEmpty()) {
             return "";
         }
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.US_ASCII));
-            return HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        byte[] digest =
+                Multihash.sha256(secret.getBytes(StandardCharsets.US_ASCII)).digest();
+        return HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES);
     }
 
     Map<String, Object> document() {

@@ -14,11 +14,10 @@
 package org.pinion.access.users;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * The text of a token: {@code pinion_ID_SECRET}, in lower-case hexadecimal digits. The ID is public. It begins with a digest of
@@ -58,11 +57,7 @@ final class TokenText {
     }
 
     static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Multihash.sha256(text.getBytes(StandardCharsets.UTF_8)).digest();
     }
 
     private static String random(int count) {

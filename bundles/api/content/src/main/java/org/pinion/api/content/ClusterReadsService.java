@@ -13,7 +13,6 @@
  */
 package org.pinion.api.content;
 
-import java.io.Reader;
 import java.time.Duration;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

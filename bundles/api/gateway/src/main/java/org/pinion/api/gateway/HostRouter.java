@@ -50,7 +50,7 @@ final class HostRouter {
     private final Executors executors;
 
     /** When the path gateway last found no DNSLink for a host, so that its requests do not each wait for DNS. */
-    private final BoundedCache<String, Long> misses = new BoundedCache<>(MAX_MISSES);
+    private final LruCache<String, Long> misses = new LruCache<>(MAX_MISSES);
 
     HostRouter(Part<NameResolver> resolver, Executors executors) {
         this.resolver = resolver;

@@ -38,10 +38,10 @@ final class LookupCache {
     /** A file of rules has up to 64 KiB. */
     private static final int MAX_REDIRECT_FILES = 16;
 
-    private final BoundedCache<String, ResolvedPath> paths;
-    private final BoundedCache<Cid, UnixFsStat> stats;
-    private final BoundedCache<Cid, String> mediaTypes;
-    private final BoundedCache<Cid, RedirectRules> redirects;
+    private final LruCache<String, ResolvedPath> paths;
+    private final LruCache<Cid, UnixFsStat> stats;
+    private final LruCache<Cid, String> mediaTypes;
+    private final LruCache<Cid, RedirectRules> redirects;
 
     /** Reads blocks to compute a value that is not cached. */
     interface Lookup<T> {
@@ -50,10 +50,10 @@ final class LookupCache {
 
     /** @param capacity the number of entries of each kind */
     LookupCache(int capacity) {
-        paths = new BoundedCache<>(capacity);
-        stats = new BoundedCache<>(capacity);
-        mediaTypes = new BoundedCache<>(capacity);
-        redirects = new BoundedCache<>(Math.min(capacity, MAX_REDIRECT_FILES));
+        paths = new LruCache<>(capacity);
+        stats = new LruCache<>(capacity);
+        mediaTypes = new LruCache<>(capacity);
+        redirects = new LruCache<>(Math.min(capacity, MAX_REDIRECT_FILES));
     }
 
     ResolvedPath path(String text, Lookup<ResolvedPath> lookup) throws IOException {

@@ -63,7 +63,7 @@ public final class PinSearchQuery implements QueryHandler, AutoCloseable {
     private final ReentrantLock searching = new ReentrantLock(true);
 
     /** Until when each block counts as not pinned. */
-    private final BoundedCache<Cid, Long> misses = new BoundedCache<>(MAX_MISSES);
+    private final LruCache<Cid, Long> misses = new LruCache<>(MAX_MISSES);
 
     /** The services are looked up by the first query. */
     @Activate

@@ -43,7 +43,7 @@ final class PinnedContent {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(8);
 
     private final GatewayServices services;
-    private final BoundedCache<Multihash, Link> links = new BoundedCache<>(MAX_LINKS);
+    private final LruCache<Multihash, Link> links = new LruCache<>(MAX_LINKS);
 
     /** A block below a pin. The same bytes can have other links under another codec. */
     private record Link(long codec, Cid pin) {}

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Collections;
@@ -38,6 +37,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.names.publisher.store.NameKey;
@@ -211,13 +211,8 @@ public final class SealingSecrets {
     }
 
     private static boolean add(Map<String, byte[]> secrets, byte[] secret) {
-        try {
-            String id = HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(secret), 0, ID_BYTES);
-            return secrets.putIfAbsent(id, secret.clone()) == null;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no SHA-256", e);
-        }
+        String id = HexFormat.of().formatHex(Multihash.sha256(secret).digest(), 0, ID_BYTES);
+        return secrets.putIfAbsent(id, secret.clone()) == null;
     }
 
     private static byte[] random(int count) {

@@ -18,11 +18,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A map that drops its least recently used entry when it is full. Thread-safe. */
-final class BoundedCache<K, V> {
+final class LruCache<K, V> {
     private final int capacity;
     private final Map<K, V> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-    BoundedCache(int capacity) {
+    LruCache(int capacity) {
         this.capacity = capacity;
     }
 

@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Caches a slow conversion, such as base 58, for the few values that every row of a list repeats. Not thread-safe. */
-final class BoundedCache<K, V> {
+final class ConversionCache<K, V> {
     /** A full cache is emptied. */
     private static final int MAX_ENTRIES = 1024;
 
     private final Map<K, V> entries = new HashMap<>();
     private final Function<K, V> convert;
 
-    BoundedCache(Function<K, V> convert) {
+    ConversionCache(Function<K, V> convert) {
         this.convert = convert;
     }
 
