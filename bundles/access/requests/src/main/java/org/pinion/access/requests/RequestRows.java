@@ -222,6 +222,10 @@ final class RequestRows {
         write(new WriteBatch(Purpose.MAKING_ROOM).delete(Space.META, key('i', key)), Map.of());
     }
 
+    boolean isWriteOpen(String key) {
+        return store.get().get(Space.META, key('i', key)) != null;
+    }
+
     /** The keys of the requests whose write has begun and not ended; there is at most one for each writing thread. */
     List<String> openWrites() {
         List<String> keys = new ArrayList<>();

@@ -270,7 +270,7 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
         for (String key : services.rows().openWrites()) {
             Cid cid = Request.cidOf(key);
             if (!pins.isLocked(cid)) {
-                pins.locked(cid, () -> services.rows().openWrites().contains(key) && complete(cid, key));
+                pins.locked(cid, () -> services.rows().isWriteOpen(key) && complete(cid, key));
             }
         }
     }
