@@ -144,6 +144,31 @@ class NamesTest {
     }
 
     @Test
+    void versionsAndRequestsShareTheQuotaOfTheirUser() throws Exception {
+        String bot = token("bot", "--role", "own", "--publish", "news");
+        ctl(invited, "quota", "set", "--bytes", "10kB", "bot");
+        publish(bot, "news", "a".repeat(6000));
+        String live = publish(bot, "news", "b".repeat(6000));
+        assertThat(ctl(invited, "quota", "show", "bot")).contains("size 6.1 kB of 10.0 kB");
+
+        String file =
+                Files.writeString(folder.resolve("large"), "c".repeat(6000)).toString();
+        assertThat(run(invited, bot, "add", file).out()).contains("of 10000 allowed bytes are used");
+        assertThat(run(invited, bot, "publish", file, "--name", "news", "--keep", "2")
+                        .out())
+                .contains("of 10000 allowed bytes are used", "--keep");
+        String foreign = ctl(founder, "add", "-Q", "--no-pin", file);
+        assertThat(run(invited, bot, "publish", foreign, "--name", "news", "--keep", "2")
+                        .out())
+                .contains("news was not changed", "of 10000 allowed bytes are used");
+        awaitUnpinned(foreign);
+        assertThat(ctl(invited, "name", "show", "news")).contains(live);
+
+        run(invited, bot, "name", "rm", "news").expectSuccess();
+        run(invited, bot, "add", file).expectSuccess();
+    }
+
+    @Test
     void theInvitingPeerGetsTheKeyAndContentThatNeverArrivesChangesNothing() throws Exception {
         String live = publish(OPERATOR, "docs", "docs");
         Program.Result failed =

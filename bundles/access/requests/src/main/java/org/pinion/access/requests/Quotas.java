@@ -15,20 +15,24 @@ package org.pinion.access.requests;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 
 /** The quotas in the cluster records, and the usage that counts against them on this peer. Blocks; any thread. */
-final class Quotas {
+final class Quotas implements ByteQuotas {
     static final String TABLE = "quotas";
 
     /** Stands for the user in the default quota. */
@@ -38,6 +42,7 @@ final class Quotas {
     private static final int REFRESHED = 1_000;
 
     private final Part<ClusterRecords> records;
+    private final Part<VersionOwners> versions;
     private final RequestRows rows;
     private final RequestIndexer indexer;
     private final SharedPins pins;
@@ -47,6 +52,7 @@ final class Quotas {
 
     Quotas(Parts parts, RequestRows rows, RequestIndexer indexer, SharedPins pins) {
         records = parts.of(ClusterRecords.class);
+        versions = parts.of(VersionOwners.class);
         this.rows = rows;
         this.indexer = indexer;
         this.pins = pins;
@@ -70,10 +76,10 @@ final class Quotas {
                 "writing the quota");
     }
 
-    /** The users that have a quota of their own or a request. */
+    /** The users that have a quota of their own, a request or a published version. */
     SortedSet<String> users() {
         indexer.refresh();
-        SortedSet<String> users = new TreeSet<>();
+        SortedSet<String> users = new TreeSet<>(keptVersions().keySet());
         for (Supplier<Cursor<String>> source : List.<Supplier<Cursor<String>>>of(
                 rows::users, () -> records.get().scan(TABLE, "").map(ClusterRecord::key))) {
             try (Cursor<String> names = source.get()) {
@@ -86,13 +92,36 @@ final class Quotas {
         return users;
     }
 
-    /** The usage with the uploads in progress, but without the sizes that have just become known. */
+    /** The usage with the published versions and the uploads in progress, but without the sizes that have just become known. */
     Usage usage(String user) {
-        return withUploads(user, rows.usage(user));
+        return withOtherBytes(user, rows.usage(user));
     }
 
-    Usage withUploads(String user, Usage usage) {
-        return usage.plus(new Usage(uploading.getOrDefault(user, 0L), 0, 0, 0));
+    /** Adds the bytes that count without being requests. */
+    Usage withOtherBytes(String user, Usage usage) {
+        return usage.plus(new Usage(uploading.getOrDefault(user, 0L) + publishedBytes(user), 0, 0, 0));
+    }
+
+    /** The sizes of the kept versions of names that a user has published. */
+    long publishedBytes(String user) {
+        return keptVersions().getOrDefault(user, List.of()).stream()
+                .mapToLong(cid -> Math.max(0, pins.size(cid)))
+                .sum();
+    }
+
+    private Map<String, List<Cid>> keptVersions() {
+        VersionOwners owners = versions.now();
+        return owners == null ? Map.of() : owners.keptByUser();
+    }
+
+    @Override
+    public Optional<Allowance> allowance(String user) {
+        long allowed = of(user).bytes();
+        if (allowed == Quota.UNLIMITED) {
+            return Optional.empty();
+        }
+        indexer.refreshExactly();
+        return Optional.of(new Allowance(usage(user).allBytes(), allowed));
     }
 
     /** The usage as exactly as this peer can know it. */
@@ -126,7 +155,7 @@ final class Quotas {
     /** Checks that a request that is indexed fits beside its user's other requests. */
     void checkIndexed(Request request) {
         Usage own = Usage.of(request);
-        of(request.user()).check(request.user(), rows.usage(request.user()).minus(own), own);
+        of(request.user()).check(request.user(), usage(request.user()).minus(own), own);
     }
 
     /** Counts bytes of an upload in progress, or with a negative number stops counting them; returns the sum for the user. */
@@ -138,8 +167,8 @@ final class Quotas {
         return sum == null ? 0 : sum;
     }
 
-    /** The bytes of a user's requests, without uploads. */
+    /** The bytes of a user's requests and published versions, without uploads. */
     long storedBytes(String user) {
-        return rows.usage(user).allBytes();
+        return rows.usage(user).allBytes() + publishedBytes(user);
     }
 }

@@ -331,7 +331,7 @@ final class RequestChanges {
             records.put(request);
             return;
         }
-        Usage before = quotas.withUploads(request.user(), indexer.usageBefore(request, () -> records.put(request)));
+        Usage before = quotas.withOtherBytes(request.user(), indexer.usageBefore(request, () -> records.put(request)));
         // The usage includes requests that are about to be refused too, which the message should not show.
         quota.check(request.user(), quota.cap(before), change(request, credited));
     }

@@ -23,6 +23,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.config.Secrets;
@@ -56,6 +57,7 @@ public final class RequestsComponent {
         upkeep.start();
         register(context, RequestedPins.class, services.pins());
         register(context, PinRequests.class, new UserRequests(services, changes));
+        register(context, ByteQuotas.class, services.quotas());
         register(context, EndpointProvider.class, new QuotaEndpoints(services, changes));
     }
 

@@ -133,10 +133,9 @@ final class SizeChecks {
     /** Why the bytes do not fit, or empty. Replaced requests do not count, because they end when their successors are complete. */
     private String refusal(String user, long otherFetches, long bytes) {
         services.indexer().applyPending();
+        long used = services.rows().usage(user).bytes() + services.quotas().publishedBytes(user) + otherFetches;
         try {
-            services.quotas()
-                    .of(user)
-                    .checkBytes(user, services.rows().usage(user).bytes() + otherFetches, bytes, true);
+            services.quotas().of(user).checkBytes(user, used, bytes, true);
             return "";
         } catch (QuotaExceededException e) {
             return e.getMessage();

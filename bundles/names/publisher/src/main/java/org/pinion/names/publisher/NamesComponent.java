@@ -58,6 +58,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
+import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerQueries;
@@ -129,7 +130,7 @@ public final class NamesComponent {
         NameRequests requests = new NameRequests(self, this::loadedStore, () -> settings, parts);
         List<EndpointProvider> endpoints = List.of(
                 new NameEndpoints(requests, publisher, pins, parts, executors),
-                new NameUploadEndpoint(requests, parts),
+                new NameUploadEndpoint(requests, parts, executors),
                 new NameKeyEndpoints(requests, publisher, parts),
                 new FollowEndpoints(requests, follower, clock));
 
@@ -189,6 +190,7 @@ public final class NamesComponent {
         if (!isLoaded) {
             isLoaded = true;
             register(PinClaims.class, lookup);
+            register(VersionOwners.class, lookup);
             register(LocalNames.class, lookup);
             register(ClusterNames.class, lookup);
         }

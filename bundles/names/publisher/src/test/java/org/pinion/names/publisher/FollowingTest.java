@@ -149,6 +149,18 @@ class FollowingTest {
     }
 
     @Test
+    void aHigherLimitDoesNotBringBackReleasedVersions() {
+        follow(3);
+        change("two", 2);
+        first.call("FollowStart", "name=" + name, "keep=1");
+        first.call("FollowStart", "name=" + name, "keep=3");
+        change("three", 3);
+        cluster.advance(Duration.ofMinutes(2));
+
+        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"));
+    }
+
+    @Test
     void aFollowAndANameShareAPin() {
         follow(1);
         first.publish("one", "keep=1");

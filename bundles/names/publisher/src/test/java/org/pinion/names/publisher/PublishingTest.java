@@ -155,6 +155,18 @@ class PublishingTest {
     }
 
     @Test
+    void aHigherLimitDoesNotBringBackReleasedVersions() {
+        first.publish("one", "keep=1");
+        first.publish("two");
+        cluster.unavailable.add(cid("one"));
+        first.publish("three", "keep=5");
+        cluster.advance(Duration.ofMinutes(2));
+
+        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"));
+        assertThat(second.column("state", "NameHistory", "name=blog")).containsExactly("live", "kept", "released");
+    }
+
+    @Test
     void aRemovedNameKeepsItsAddressAndItsSequence() {
         Object path = first.publish("one").get("path");
         long before = first.record(path).sequence();

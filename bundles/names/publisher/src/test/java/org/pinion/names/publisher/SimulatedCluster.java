@@ -52,6 +52,11 @@ final class SimulatedCluster {
     /** What foreign names resolve to; others fail. */
     final Map<String, ResolvedName> foreignNames = new HashMap<>();
 
+    /** The sizes that holders have reported. */
+    final Map<Cid, Long> sizes = new HashMap<>();
+    /** The quotas on bytes, against which only versions count. */
+    final Map<String, Long> quotas = new HashMap<>();
+
     int lookups;
     boolean trustsEverybody;
 

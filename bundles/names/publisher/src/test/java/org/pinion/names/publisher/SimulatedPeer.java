@@ -43,7 +43,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.RequestedPinStore;
 import org.pinion.spi.config.ClusterConfig;
@@ -66,6 +68,7 @@ import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.IpnsRouting;
 import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
@@ -108,6 +111,7 @@ final class SimulatedPeer {
         provideMembers();
         providePins();
         provideNetwork();
+        provideQuotas();
         Secrets secrets =
                 stub(Secrets.class, Map.of("peerId", none -> id, "value", key -> Optional.of('"' + secret + '"')));
         EventLog events = stub(EventLog.class, Map.of("publish", event -> true));
@@ -245,6 +249,29 @@ final class SimulatedPeer {
                         .toList());
         cluster.pins.put(pin.cid(), pin);
         return pin;
+    }
+
+    private void provideQuotas() {
+        provide(
+                PinSizes.class,
+                Map.of(
+                        "size",
+                        cid -> Stream.ofNullable(cluster.sizes.get((Cid) cid[0]))
+                                .mapToLong(Long::longValue)
+                                .findFirst()));
+        services.put(
+                ByteQuotas.class,
+                user -> Optional.ofNullable(cluster.quotas.get(user))
+                        .map(allowed -> new ByteQuotas.Allowance(
+                                ownedBy(user).stream()
+                                        .mapToLong(cid -> cluster.sizes.getOrDefault(cid, 0L))
+                                        .sum(),
+                                allowed)));
+    }
+
+    /** The versions that count against a user's quota. */
+    List<Cid> ownedBy(String user) {
+        return all(VersionOwners.class).get(0).keptByUser().getOrDefault(user, List.of());
     }
 
     private void provideNetwork() {

@@ -29,6 +29,7 @@ import org.pinion.names.publisher.pins.ReplicationCheck;
 import org.pinion.names.publisher.pins.VersionPins;
 import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.publishing.Publication;
+import org.pinion.names.publisher.publishing.VersionQuota;
 import org.pinion.names.publisher.store.NameVersion;
 import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.names.publisher.store.SourceSequences;
@@ -78,6 +79,7 @@ public final class NameEndpoints implements EndpointProvider {
     private final NamePublisher publisher;
     private final VersionPins pins;
     private final ReplicationCheck replication;
+    private final VersionQuota quota;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_PUBLISHES);
 
@@ -89,6 +91,7 @@ public final class NameEndpoints implements EndpointProvider {
         this.pins = pins;
         this.executors = executors;
         replication = new ReplicationCheck(parts);
+        quota = new VersionQuota(parts, executors);
     }
 
     @Override
@@ -213,7 +216,7 @@ public final class NameEndpoints implements EndpointProvider {
 
     private Cursor<Map<String, Object>> publish(EndpointCall call) {
         VersionHistory history = requests.writable(call);
-        PublishAttempt attempt = attempt(call, cid(call), requests.policy(call, history, call.text("ttl")));
+        PublishAttempt attempt = attempt(call, history, cid(call), requests.policy(call, history, call.text("ttl")));
         List<PeerId> holders = call.texts("holder").stream().map(PeerId::parse).toList();
         return start(call, new Publication.Request(history.name(), attempt, OptionalLong.empty(), holders));
     }
@@ -235,7 +238,7 @@ public final class NameEndpoints implements EndpointProvider {
                             + live.policy().keep() + "; if the trash or another node has it, run \"publish "
                             + target.cid() + " --name " + name + "\"");
         }
-        PublishAttempt attempt = attempt(call, target.cid(), live.policy());
+        PublishAttempt attempt = attempt(call, history, target.cid(), live.policy());
         return start(call, new Publication.Request(name, attempt, OptionalLong.of(target.origin()), List.of()));
     }
 
@@ -249,11 +252,18 @@ public final class NameEndpoints implements EndpointProvider {
         return PinParameters.cid(call.text("cid"), "parameter cid invalid: ");
     }
 
-    private PublishAttempt attempt(EndpointCall call, Cid cid, VersionPolicy policy) {
+    private PublishAttempt attempt(EndpointCall call, VersionHistory history, Cid cid, VersionPolicy policy) {
         Duration timeout =
                 NameRequests.duration(WAIT_TIMEOUT, call.text(WAIT_TIMEOUT), Duration.ofSeconds(1), MAX_WAIT);
         Instant now = now();
-        return PublishAttempt.start(cid, now, now.plus(timeout), requests.author(call), policy, SourceSequences.NONE);
+        // A rollback must not move content from one quota to another.
+        String owner = history.keptVersions().stream()
+                .filter(version -> version.cid().equals(cid))
+                .map(NameVersion::owner)
+                .findFirst()
+                .orElseGet(() -> NameRequests.owner(call));
+        return PublishAttempt.start(cid, now, now.plus(timeout), requests.author(call), policy, SourceSequences.NONE)
+                .ownedBy(owner);
     }
 
     private Cursor<Map<String, Object>> start(EndpointCall call, Publication.Request request) {
@@ -265,7 +275,7 @@ public final class NameEndpoints implements EndpointProvider {
         }
         Publication publication;
         try {
-            publication = new Publication(publisher, pins, replication, executors, request);
+            publication = new Publication(publisher, pins, replication, quota, executors, request);
         } catch (RuntimeException e) {
             slots.release();
             throw e;

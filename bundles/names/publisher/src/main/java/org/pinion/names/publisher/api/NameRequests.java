@@ -128,6 +128,12 @@ public final class NameRequests {
         return !caller.role().includes(Role.MANAGE);
     }
 
+    /** The user against whose quota the caller's new versions count; empty for an operator. */
+    static String owner(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        return caller.kind() == Caller.Kind.USER ? caller.user() : "";
+    }
+
     /** The caller's user, or else this peer. */
     String author(EndpointCall call) {
         String user = call.exchange().caller().user();

@@ -20,20 +20,25 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.publisher.publishing.VersionQuota;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.PartSource;
+import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.part.Part;
@@ -61,12 +66,16 @@ public final class NameUploadEndpoint implements EndpointProvider {
 
     private final NameRequests requests;
     private final Part<Adder> adder;
+    private final Part<TargetedAdder> meteredAdder;
+    private final VersionQuota quota;
     private final Semaphore slots = new Semaphore(MAX_UPLOADS);
 
     /** Serves nothing until it is registered. */
-    public NameUploadEndpoint(NameRequests requests, Parts parts) {
+    public NameUploadEndpoint(NameRequests requests, Parts parts, Executors executors) {
         this.requests = requests;
         adder = parts.of(Adder.class);
+        meteredAdder = parts.of(TargetedAdder.class);
+        quota = new VersionQuota(parts, executors);
     }
 
     @Override
@@ -88,7 +97,10 @@ public final class NameUploadEndpoint implements EndpointProvider {
     private List<Map<String, Object>> upload(EndpointCall call) throws IOException {
         VersionHistory history = requests.writable(call);
         boolean isUpdate = history.live().isPresent();
-        AddParams params = params(requests.policy(call, history, ""), isUpdate);
+        VersionPolicy policy = requests.policy(call, history, "");
+        Adder limited = quota.room(history, NameRequests.owner(call), policy)
+                .map(room -> meteredAdder.get().addingTo(new UploadMeter(room)))
+                .orElseGet(adder::get);
         Exchange exchange = call.exchange();
         PartSource files = new PartSource(new MultipartReader(
                 exchange.body(), exchange.request().header("content-type").orElse("")));
@@ -100,7 +112,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
         AtomicReference<List<PeerId>> holders = new AtomicReference<>(List.of());
         try {
             files.begin();
-            Cid root = adder.get().add(files, params, line -> holders.set(line.allocations()));
+            Cid root = limited.add(files, params(policy, isUpdate), line -> holders.set(line.allocations()));
             exchange.auditTarget(history.name() + " " + root);
             return List.of(
                     Map.of("name", history.name(), "cid", root, "allocations", isUpdate ? List.of() : holders.get()));
@@ -132,5 +144,26 @@ public final class NameUploadEndpoint implements EndpointProvider {
                 /* noCopy= */ false,
                 /* noPin= */ true,
                 /* inlineLimitBytes= */ 0);
+    }
+
+    /** Stops an upload at the block that does not fit into the quota. */
+    private static final class UploadMeter implements AddTarget {
+        private final VersionQuota.Room room;
+        private long receivedBytes;
+
+        UploadMeter(VersionQuota.Room room) {
+            this.room = room;
+        }
+
+        @Override
+        public void receive(int bytes) {
+            receivedBytes += bytes;
+            room.check(receivedBytes);
+        }
+
+        @Override
+        public void pin(Pin pin, long bytes) {
+            throw new IllegalStateException("an upload pins nothing");
+        }
     }
 }

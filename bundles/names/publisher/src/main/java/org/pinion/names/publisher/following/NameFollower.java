@@ -115,6 +115,10 @@ public final class NameFollower implements AutoCloseable {
         Cid cid = resolve(name, ResolveOptions.DEFAULT).cid;
         VersionHistory history = store.get(name);
         long since = history.isFollowed() ? history.head().orElseThrow().since() : history.lastSequence();
+        // The version remembers a lower limit, so that raising it again does not bring back what was released.
+        history.live()
+                .filter(live -> policy.keep() < live.policy().keep())
+                .ifPresent(live -> store.put(name, live.withPolicy(policy)));
         store.put(name, new NameHead(since, false, now(), policy));
         return cid;
     }
@@ -262,8 +266,12 @@ public final class NameFollower implements AutoCloseable {
     }
 
     private void switchTo(String name, PublishAttempt attempt) {
-        long sequence = store.get(name).nextSequence(now(), self);
-        store.put(name, attempt.succeeded(sequence, sequence, now()));
+        VersionHistory history = store.get(name);
+        long sequence = history.nextSequence(now(), self);
+        store.put(
+                name,
+                attempt.succeeded(sequence, sequence, now())
+                        .withPolicy(history.policy().orElseThrow()));
         String message = "the followed name " + name + " is replicated as " + attempt.cid();
         LOG.info(message);
         events.publish(new Event("follow.switched", Map.of("name", name, "message", message)));

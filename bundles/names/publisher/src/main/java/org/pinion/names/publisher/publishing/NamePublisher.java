@@ -132,8 +132,9 @@ public final class NamePublisher {
     synchronized void supersede(String name) {
         store.get(name).live().ifPresent(live -> {
             Instant now = clock.instant();
-            PublishAttempt again =
-                    PublishAttempt.start(live.cid(), now, now, live.author(), live.policy(), live.source());
+            PublishAttempt again = PublishAttempt.start(
+                            live.cid(), now, now, live.author(), live.policy(), live.source())
+                    .ownedBy(live.owner());
             append(name, again, OptionalLong.of(live.origin()));
         });
     }

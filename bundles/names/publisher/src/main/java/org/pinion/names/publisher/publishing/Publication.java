@@ -43,12 +43,14 @@ public final class Publication implements Cursor<Publication.Progress> {
     private final NamePublisher publisher;
     private final VersionPins pins;
     private final ReplicationCheck replication;
+    private final VersionQuota.Check quota;
     private final Executors executors;
     private final Request request;
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private final long startedNanos;
     private long checkedNanos;
     private boolean reported;
+    private boolean ready;
     private boolean ended;
 
     /**
@@ -71,6 +73,7 @@ public final class Publication implements Cursor<Publication.Progress> {
             NamePublisher publisher,
             VersionPins pins,
             ReplicationCheck replication,
+            VersionQuota quota,
             Executors executors,
             Request request) {
         this.publisher = publisher;
@@ -78,6 +81,7 @@ public final class Publication implements Cursor<Publication.Progress> {
         this.replication = replication;
         this.executors = executors;
         this.request = request;
+        this.quota = quota.begin(publisher.history(request.name), request.attempt);
         publisher.begin(request.name, request.attempt);
         startedNanos = executors.nanoTime();
     }
@@ -99,7 +103,7 @@ public final class Publication implements Cursor<Publication.Progress> {
             abandon(e.getMessage());
             throw new ClusterException(e.code(), request.name + " was not changed: " + e.getMessage(), e);
         }
-        if (!copies.areEnough()) {
+        if (!ready) {
             return new Progress(copies, Optional.empty());
         }
         // A write that times out may still take effect, so the lease has to keep the pin until it expires.
@@ -107,7 +111,7 @@ public final class Publication implements Cursor<Publication.Progress> {
         return new Progress(copies, Optional.of(publisher.switchTo(request.name, request.attempt, request.origin)));
     }
 
-    /** Returns when there are enough copies or a report is due. Reports are also how a dead client is noticed. */
+    /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */
     private ReplicationCheck.Copies awaitCopies() {
         PublishAttempt attempt = request.attempt;
         long reportNanos = reported ? checkedNanos + REPORT_INTERVAL.toNanos() : startedNanos;
@@ -117,19 +121,22 @@ public final class Publication implements Cursor<Publication.Progress> {
             }
             ReplicationCheck.Copies copies = replication.of(
                     pins.ensure(publisher.history(request.name), attempt.cid(), attempt.policy(), request.holders));
+            ready = quota.passes(publisher.history(request.name)) && copies.areEnough();
             checkedNanos = executors.nanoTime();
             reported = true;
             if (cancelled.getCount() == 0) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, INTERRUPTED);
             }
             Duration timeout = Duration.between(attempt.started(), attempt.deadline());
-            if (!copies.areEnough() && checkedNanos - startedNanos >= timeout.toNanos()) {
+            if (!ready && checkedNanos - startedNanos >= timeout.toNanos()) {
                 throw new ClusterException(
                         ErrorCode.TIMEOUT,
                         "after " + GoDuration.format(timeout) + ", " + attempt.cid() + " has " + copies
-                                + "; make sure that the content is available, or raise --wait-timeout");
+                                + (copies.areEnough()
+                                        ? ", but no holder has reported its size, which the quota needs; try again"
+                                        : "; make sure that the content is available, or raise --wait-timeout"));
             }
-            if (copies.areEnough() || checkedNanos - reportNanos >= 0) {
+            if (ready || checkedNanos - reportNanos >= 0) {
                 return copies;
             }
         }

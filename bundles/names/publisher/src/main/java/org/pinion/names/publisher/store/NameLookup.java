@@ -13,26 +13,32 @@
  */
 package org.pinion.names.publisher.store;
 
-import java.lang.annotation.Target;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
+import org.pinion.spi.names.VersionOwners;
 
-/** Answers other bundles from memory: what a name points to, and which pins the names need. Thread-safe; never blocks. */
-public final class NameLookup implements ClusterNames, LocalNames, PinClaims {
+/** Answers other bundles from memory: what a name points to, which pins the names need, and whose they are. Thread-safe; never blocks. */
+public final class NameLookup implements ClusterNames, LocalNames, PinClaims, VersionOwners {
     private final InstantSource clock;
-    private volatile Tables tables = new Tables(Map.of(), Map.of(), Map.of());
+    private volatile Tables tables = new Tables(Map.of(), Map.of(), Map.of(), Map.of());
 
-    private record Tables(Map<String, Target> targets, Map<PeerId, IpnsRecord> records, Map<Cid, Claim> claims) {}
+    private record Tables(
+            Map<String, Target> targets,
+            Map<PeerId, IpnsRecord> records,
+            Map<Cid, Claim> claims,
+            Map<String, List<Cid>> owned) {}
 
     private record Claim(String name, boolean isFollow, Instant until) {
         Claim longer(Claim other) {
@@ -58,7 +64,7 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims {
 
     /** Replaces what it knows. */
     public void update(Collection<VersionHistory> histories) {
-        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new HashMap<>());
+        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new HashMap<>(), owned(histories));
         Instant now = clock.instant();
         for (VersionHistory history : histories) {
             next.records.putAll(history.records());
@@ -80,6 +86,19 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims {
             }
         }
         tables = next;
+    }
+
+    private static Map<String, List<Cid>> owned(Collection<VersionHistory> histories) {
+        return Map.copyOf(histories.stream()
+                .flatMap(history -> history.keptVersions().stream())
+                .filter(version -> !version.owner().isEmpty())
+                .collect(Collectors.groupingBy(
+                        NameVersion::owner, Collectors.mapping(NameVersion::cid, Collectors.toUnmodifiableList()))));
+    }
+
+    @Override
+    public Map<String, List<Cid>> keptByUser() {
+        return tables.owned;
     }
 
     @Override

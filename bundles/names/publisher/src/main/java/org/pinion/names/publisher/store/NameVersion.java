@@ -26,6 +26,7 @@ import org.pinion.maintenance.common.Documents;
  * @param sequence orders the versions, and is the sequence number of their IPNS records
  * @param origin the sequence of the version that a rollback restored; otherwise its own
  * @param author the user or peer that published it
+ * @param owner the user against whose quota it counts; empty for none
  * @param records the signed IPNS records by IPNS name; empty for a follow
  */
 public record NameVersion(
@@ -35,6 +36,7 @@ public record NameVersion(
         long origin,
         Instant time,
         String author,
+        String owner,
         VersionPolicy policy,
         SourceSequences source,
         Map<String, byte[]> records) {
@@ -53,12 +55,17 @@ public record NameVersion(
     public NameVersion withRecords(Map<String, byte[]> signed) {
         Map<String, byte[]> all = new HashMap<>(records);
         all.putAll(signed);
-        return new NameVersion(id, cid, sequence, origin, time, author, policy, source, all);
+        return new NameVersion(id, cid, sequence, origin, time, author, owner, policy, source, all);
     }
 
     /** This version as later records of the followed name confirm it. */
     public NameVersion withSource(SourceSequences later) {
-        return new NameVersion(id, cid, sequence, origin, time, author, policy, later, records);
+        return new NameVersion(id, cid, sequence, origin, time, author, owner, policy, later, records);
+    }
+
+    /** This version under the changed policy of its follow. */
+    public NameVersion withPolicy(VersionPolicy changed) {
+        return new NameVersion(id, cid, sequence, origin, time, author, owner, changed, source, records);
     }
 
     static NameVersion read(String id, Map<?, ?> row) {
@@ -69,6 +76,7 @@ public record NameVersion(
                 Documents.number(row, "origin"),
                 RowFields.time(row, "time"),
                 Documents.text(row, "author"),
+                Documents.textOrEmpty(row, "owner"),
                 VersionPolicy.read(row),
                 SourceSequences.read(row),
                 RowFields.map(row, "records", Documents::bytes));
@@ -77,7 +85,7 @@ public record NameVersion(
     Map<String, Object> row() {
         Map<String, Object> row = policy.newRow();
         row.putAll(Map.of("cid", cid.toString(), "sequence", sequence, "origin", origin, "time", time.toEpochMilli()));
-        row.putAll(Map.of("author", author, "source", source.byName(), "records", records));
+        row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "records", records));
         return row;
     }
 }

@@ -24,6 +24,7 @@ import org.pinion.maintenance.common.Documents;
  * Content that is being replicated so that a name can switch to it. It is a lease on the pin: if its peer dies, it ends by itself.
  *
  * @param deadline when it is given up, or when it failed
+ * @param owner the user against whose quota the version will count; empty for none
  * @param failure why it was given up; empty while it runs, and if its peer could not report that
  */
 public record PublishAttempt(
@@ -32,6 +33,7 @@ public record PublishAttempt(
         Instant started,
         Instant deadline,
         String author,
+        String owner,
         VersionPolicy policy,
         SourceSequences source,
         String failure) {
@@ -42,10 +44,15 @@ public record PublishAttempt(
     /** Other peers honor the lease this much longer, because their clocks may be ahead. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
-    /** A new attempt with a random ID. */
+    /** A new attempt with a random ID and without an owner. */
     public static PublishAttempt start(
             Cid cid, Instant now, Instant deadline, String author, VersionPolicy policy, SourceSequences source) {
-        return new PublishAttempt(UUID.randomUUID().toString(), cid, now, deadline, author, policy, source, "");
+        return new PublishAttempt(UUID.randomUUID().toString(), cid, now, deadline, author, "", policy, source, "");
+    }
+
+    /** This attempt with an owner. */
+    public PublishAttempt ownedBy(String user) {
+        return new PublishAttempt(id, cid, started, deadline, author, user, policy, source, failure);
     }
 
     /** Until when its pin is needed. */
@@ -60,12 +67,12 @@ public record PublishAttempt(
 
     /** This attempt, given up. */
     public PublishAttempt failed(String reason, Instant now) {
-        return new PublishAttempt(id, cid, started, now, author, policy, source, reason);
+        return new PublishAttempt(id, cid, started, now, author, owner, policy, source, reason);
     }
 
     /** The unsigned version that this attempt becomes. */
     public NameVersion succeeded(long sequence, long origin, Instant now) {
-        return new NameVersion(id, cid, sequence, origin, now, author, policy, source, Map.of());
+        return new NameVersion(id, cid, sequence, origin, now, author, owner, policy, source, Map.of());
     }
 
     static PublishAttempt read(String id, Map<?, ?> row) {
@@ -75,6 +82,7 @@ public record PublishAttempt(
                 RowFields.time(row, "started"),
                 RowFields.time(row, "deadline"),
                 Documents.text(row, "author"),
+                Documents.textOrEmpty(row, "owner"),
                 VersionPolicy.read(row),
                 SourceSequences.read(row),
                 Documents.text(row, "failure"));
@@ -84,7 +92,7 @@ public record PublishAttempt(
         Map<String, Object> row = policy.newRow();
         row.putAll(
                 Map.of("cid", cid.toString(), "started", started.toEpochMilli(), "deadline", deadline.toEpochMilli()));
-        row.putAll(Map.of("author", author, "source", source.byName(), "failure", failure));
+        row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "failure", failure));
         return row;
     }
 }

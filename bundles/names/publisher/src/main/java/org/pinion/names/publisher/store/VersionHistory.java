@@ -14,9 +14,11 @@
 package org.pinion.names.publisher.store;
 
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,7 @@ public final class VersionHistory {
     private final @Nullable NameHead head;
     private final List<NameVersion> allVersions;
     private final List<NameVersion> versions;
+    private final List<NameVersion> keptVersions;
     private final List<PublishAttempt> attempts;
     private final List<NameKey> keys;
     private final String failure;
@@ -56,6 +59,7 @@ public final class VersionHistory {
         this.head = head;
         this.allVersions = allVersions.stream().sorted(NEWEST_FIRST).toList();
         this.versions = this.allVersions.stream().filter(this::counts).toList();
+        this.keptVersions = keep(versions, policy().map(VersionPolicy::keep).orElse(0));
         this.attempts = attempts.stream()
                 .sorted(Comparator.comparing(PublishAttempt::started)
                         .thenComparing(PublishAttempt::id)
@@ -86,6 +90,20 @@ public final class VersionHistory {
 
     private boolean isAfterRemoval(NameVersion version) {
         return head == null || (!head.stopped() && version.sequence() > head.since());
+    }
+
+    /** Replays the switches, because a higher limit must not bring back a released version, whose blocks may be gone. */
+    private static List<NameVersion> keep(List<NameVersion> newestFirst, int limit) {
+        Deque<NameVersion> kept = new ArrayDeque<>();
+        for (int i = newestFirst.size() - 1; i >= 0; i--) {
+            NameVersion version = newestFirst.get(i);
+            kept.removeIf(older -> older.cid().equals(version.cid()));
+            kept.addFirst(version);
+            while (kept.size() > version.policy().keep()) {
+                kept.removeLast();
+            }
+        }
+        return kept.stream().limit(limit).toList();
     }
 
     private static Optional<IpnsRecord> record(NameVersion version, NameKey key) {
@@ -137,11 +155,12 @@ public final class VersionHistory {
 
     /** The CIDs of the versions that stay pinned, newest first. */
     public List<Cid> kept() {
-        return versions.stream()
-                .map(NameVersion::cid)
-                .distinct()
-                .limit(policy().map(VersionPolicy::keep).orElse(0))
-                .toList();
+        return keptVersions.stream().map(NameVersion::cid).toList();
+    }
+
+    /** The latest version of each CID that stays pinned, newest first. */
+    public List<NameVersion> keptVersions() {
+        return keptVersions;
     }
 
     /** The version that a rollback restores. After a rollback it is an earlier one, so that repeating it goes further back. */
