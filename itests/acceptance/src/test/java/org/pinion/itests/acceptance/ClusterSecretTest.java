@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
@@ -64,6 +65,26 @@ class ClusterSecretTest {
                 .expectSuccess()
                 .strip();
         cluster.awaitStatus(at, cid, "pinned", copies);
+    }
+
+    @Test
+    void raftKeepsItsQuorumThroughARotationAndRestartsWithTheNewSecret() throws Exception {
+        try (RaftPeers raft = RaftPeers.of(3, folder, json -> {}).start()) {
+            TestPeer leader = raft.leader(raft.all().get(0));
+            TestPeer follower = raft.besides(leader);
+            awaitKeyrings(follower, 3);
+            for (String step : List.of("add", "switch", "remove")) {
+                follower.ctl("secret", step).expectSuccess();
+                assertThat(follower.post("/pins/" + RaftPeers.cid(step)).status())
+                        .isEqualTo(200);
+            }
+            assertThat(stored(leader).path("secret").asText()).hasSize(64).isNotEqualTo(TestCluster.SECRET);
+
+            leader.kill();
+            leader.start();
+            assertThat(leader.post("/pins/" + RaftPeers.cid("after")).status()).isEqualTo(200);
+            assertThat(RaftPeers.pins(leader)).hasSize(4);
+        }
     }
 
     @Test
