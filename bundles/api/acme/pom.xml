@@ -25,6 +25,10 @@
       <groupId>org.shredzone.acme4j</groupId>
       <artifactId>acme4j-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
     <!-- javac warns of acme4j's annotations if it cannot find them. -->
     <dependency>
       <groupId>com.github.spotbugs</groupId>

@@ -385,6 +385,7 @@
   <feature name="pinion-api-acme" description="Certificates from an ACME server" version="${project.version}">
     <feature>pinion-api-server</feature>
     <feature>pinion-bouncycastle-pkix</feature>
+    <feature>pinion-dnsjava</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.api.acme/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-server" description="The HTTP server of all APIs: listeners, TLS, authentication and CORS" version="${project.version}">

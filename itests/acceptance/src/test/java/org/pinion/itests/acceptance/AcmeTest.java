@@ -16,6 +16,8 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -43,8 +46,12 @@ class AcmeTest {
 
     /** The certificate that a listener shows, after it was verified for the name. */
     private static X509Certificate handshake(SSLContext trust, int port) throws IOException {
+        return handshake(trust, NAME, port);
+    }
+
+    private static X509Certificate handshake(SSLContext trust, String name, int port) throws IOException {
         try (Socket plain = new Socket("127.0.0.1", port);
-                SSLSocket socket = (SSLSocket) trust.getSocketFactory().createSocket(plain, NAME, port, true)) {
+                SSLSocket socket = (SSLSocket) trust.getSocketFactory().createSocket(plain, name, port, true)) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             socket.setSSLParameters(parameters);
@@ -78,7 +85,8 @@ class AcmeTest {
         int challengePort = TestPeer.freePort();
         int gatewayPort = TestPeer.freePort();
         int webSocketPort = TestPeer.freePort();
-        try (Pebble pebble = new Pebble(folder.resolve("pebble"), challengePort, Duration.ofSeconds(21));
+        try (Knot dns = new Knot(folder.resolve("knot"), "ipfs1 A 127.0.0.1");
+                Pebble pebble = new Pebble(folder.resolve("pebble"), challengePort, Duration.ofSeconds(21), dns);
                 TestCluster cluster = TestCluster.of(2, folder, json -> {})) {
             TestPeer ordering = cluster.peer(0);
             TestPeer answering = cluster.peer(1);
@@ -102,13 +110,8 @@ class AcmeTest {
             assertThat(ordering.get("/id").body()).doesNotContain("/tls/");
 
             enable(answering, section(pebble, Pebble.BLOCKED, challengePort));
-            Await.until(
-                    "the refusal is a problem",
-                    LIMIT,
-                    () -> answering.get("/health/cluster").body().contains("acme-failed") ? "" : "not yet",
-                    answering::log);
-            assertThat(answering.get("/health/cluster").body())
-                    .contains(Pebble.BLOCKED, "forbidden by policy", "next attempt");
+            awaitFailure(answering, "forbidden by policy");
+            assertThat(answering.get("/health/cluster").body()).contains(Pebble.BLOCKED, "next attempt");
             assertThat(request(challengePort, Pebble.BLOCKED, "/a/b?c=d"))
                     .startsWith("HTTP/1.1 308")
                     .contains("Location: https://" + Pebble.BLOCKED + "/a/b?c=d");
@@ -142,5 +145,73 @@ class AcmeTest {
             assertThat(Files.getPosixFilePermissions(ordering.folder().resolve("pinion/acme/certificate.pem")))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
+    }
+
+    private static void awaitFailure(TestPeer peer, String reason) {
+        Await.until(
+                "the problem says: " + reason,
+                LIMIT,
+                () -> {
+                    String health = peer.get("/health/cluster").body();
+                    return health.contains("acme-failed") && health.contains(reason) ? "" : health;
+                },
+                peer::log);
+    }
+
+    @Test
+    void wildcardsAreValidatedByDynamicUpdatesThatLeaveNoRecordBehind() throws Exception {
+        int challengePort = TestPeer.freePort();
+        int gatewayPort = TestPeer.freePort();
+        try (Knot dns = new Knot(
+                        folder.resolve("knot"), "ipfs1 A 127.0.0.1", "_acme-challenge.other CNAME challenges");
+                Pebble pebble = new Pebble(folder.resolve("pebble"), challengePort, Duration.ofHours(1), dns);
+                TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
+            peer.init(
+                            TestCluster.SECRET,
+                            json -> json.withObject("/api/gateway")
+                                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
+                                    .put("ssl_acme", true))
+                    .with("SSL_CERT_FILE", pebble.apiCertificate().toString())
+                    .start();
+            ObjectNode section = (ObjectNode) new ObjectMapper().readTree(section(pebble, NAME, challengePort));
+            section.withArray("/host_names").add("*.ipfs.pinion.test").add("*.ipns.pinion.test");
+            enable(peer, section.toString());
+            awaitFailure(peer, "a wildcard needs api.acme.dns_update_server");
+
+            section.put("dns_update_server", "/ip4/127.0.0.1/tcp/" + dns.port()).put("dns_propagation_delay", "0s");
+            enable(
+                    peer,
+                    section.put("dns_update_key", "hmac-sha256:acme:d3Jvbmc=").toString());
+            awaitFailure(peer, "check dns_update_key");
+
+            enable(peer, section.put("dns_update_key", Knot.KEY).toString());
+            SSLContext trust = pebble.trustInIssued();
+            for (String name : List.of(NAME, "cid.ipfs.pinion.test", "key.ipns.pinion.test")) {
+                awaitCertificate(peer, trust, name, gatewayPort);
+            }
+            assertThat(request(challengePort, "cid.ipfs.pinion.test", "/"))
+                    .contains("Location: https://cid.ipfs.pinion.test/");
+            assertThat(request(challengePort, "a.b.ipfs.pinion.test", "/")).startsWith("HTTP/1.1 404");
+
+            section.put("dns_challenge_alias", "challenges.pinion.test")
+                    .putArray("host_names")
+                    .add("*.other.pinion.test");
+            enable(peer, section.toString());
+            awaitCertificate(peer, trust, "www.other.pinion.test", gatewayPort);
+            Await.until(
+                    "the records are deleted", LIMIT, () -> dns.zone().contains("TXT") ? dns.zone() : "", peer::log);
+            assertThat(peer.log()).doesNotContain(Knot.KEY.substring(Knot.KEY.lastIndexOf(':') + 1));
+        }
+    }
+
+    private static void awaitCertificate(TestPeer peer, SSLContext trust, String name, int port) {
+        Await.until(
+                "a certificate for " + name,
+                LIMIT,
+                () -> {
+                    handshake(trust, name, port);
+                    return "";
+                },
+                peer::log);
     }
 }

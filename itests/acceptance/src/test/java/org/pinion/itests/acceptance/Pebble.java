@@ -30,7 +30,7 @@ import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.spi.tls.SystemTrust;
 
-/** Let's Encrypt's ACME server for tests, on loopback, with a DNS server that resolves every name to 127.0.0.1. */
+/** Let's Encrypt's ACME server for tests, on loopback. */
 final class Pebble implements AutoCloseable {
     /** A name for which it issues no certificate. */
     static final String BLOCKED = "blocked.pinion.test";
@@ -39,28 +39,16 @@ final class Pebble implements AutoCloseable {
     private final int managementPort = TestPeer.freePort();
     private final Path folder;
     private final PemPair own;
-    private final ForeignProcess dns;
+
     private final ForeignProcess server;
 
-    /** Skips the test unless pebble is on the PATH. It validates challenges at {@code httpPort}. */
-    Pebble(Path folder, int httpPort, Duration certificateLifetime) throws IOException {
+    /** Skips the test unless pebble is on the PATH. It looks names up at {@code dns}, and connects to {@code httpPort}. */
+    Pebble(Path folder, int httpPort, Duration certificateLifetime, Knot dns) throws IOException {
         Optional<Path> program = ForeignProcess.find("PEBBLE_BIN", "pebble");
         Assumptions.assumeTrue(program.isPresent(), "no pebble; install Debian's package or set PEBBLE_BIN");
         this.folder = Files.createDirectories(folder);
         own = PemPair.forLocalhost(folder);
-        String dnsAddress = "127.0.0.1:" + TestPeer.freePort();
-        dns = ForeignProcess.start(
-                Files.createDirectories(folder.resolve("dns")),
-                Map.of(),
-                List.of(
-                        program.get().resolveSibling("pebble-challtestsrv").toString(),
-                        "-dns01=" + dnsAddress,
-                        "-management=127.0.0.1:" + TestPeer.freePort(),
-                        "-http01=",
-                        "-https01=",
-                        "-tlsalpn01=",
-                        "-defaultIPv4=127.0.0.1",
-                        "-defaultIPv6="));
+        String dnsAddress = "127.0.0.1:" + dns.port();
         Path config = Files.writeString(folder.resolve("pebble.json"), """
                 {"pebble": {"listenAddress": "127.0.0.1:%d", "managementListenAddress": "127.0.0.1:%d", "httpPort": %d,
                   "certificate": "%s", "privateKey": "%s", "domainBlocklist": ["%s"], "certificateValidityPeriod": %d}}
@@ -105,6 +93,5 @@ final class Pebble implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        dns.close();
     }
 }

@@ -33,6 +33,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.http.Exchange;
@@ -72,6 +73,7 @@ public final class AcmeApi implements HttpApi {
             Map<String, Object> section,
             @Reference HttpSettingsReader reader,
             @Reference PeerFolder folder,
+            @Reference Secrets secrets,
             @Reference Executors executors) {
         acme = AcmeSettings.of(section);
         http = reader.read(PID, section);
@@ -79,8 +81,10 @@ public final class AcmeApi implements HttpApi {
         challenges = new Challenges(parts.of(PeerNames.class), parts.of(PeerQueries.class));
         Path path = HttpSettings.Tls.acme(folder.root()).certificate();
         CertificateFile file = new CertificateFile(path);
+        DnsChallenges dns =
+                new DnsChallenges(acme, secrets.value(PID, "dns_update_key").orElse(""));
         renewal = new Renewal(
-                acme, file, new AcmeClient(acme, path.resolveSibling("account.pem"), file, challenges), executors);
+                acme, file, new AcmeClient(acme, path.resolveSibling("account.pem"), file, challenges, dns), executors);
         services = List.of(
                 context.registerService(QueryHandler.class, challenges, null),
                 context.registerService(ProblemSource.class, renewal, null));
@@ -137,7 +141,7 @@ public final class AcmeApi implements HttpApi {
                 .replaceFirst(":\\d*$", "")
                 .toLowerCase(Locale.ROOT);
         String target = exchange.request().rawTarget();
-        if (!acme.hostNames().contains(host) || !target.startsWith("/")) {
+        if (!acme.covers(host) || !target.startsWith("/")) {
             return text(exchange, 404, "this host name is not served here\n");
         }
         return text(exchange.header("Location", "https://" + host + target), 308, "");

@@ -25,6 +25,8 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -37,6 +39,8 @@ import org.shredzone.acme4j.Order;
 import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
@@ -45,7 +49,7 @@ import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.shredzone.acme4j.util.KeyPairUtils;
 
 /**
- * Orders a certificate with the challenge HTTP-01. Blocks; for one thread at a time.
+ * Orders a certificate with the challenge HTTP-01, and DNS-01 for its wildcards. Blocks; for one thread at a time.
  *
  * @spec RFC 8555
  */
@@ -60,22 +64,51 @@ final class AcmeClient {
     private final Path accountKeyFile;
     private final CertificateFile file;
     private final Challenges challenges;
+    private final DnsChallenges dns;
 
-    AcmeClient(AcmeSettings settings, Path accountKeyFile, CertificateFile file, Challenges challenges) {
+    AcmeClient(
+            AcmeSettings settings,
+            Path accountKeyFile,
+            CertificateFile file,
+            Challenges challenges,
+            DnsChallenges dns) {
         this.settings = settings;
         this.accountKeyFile = accountKeyFile;
         this.file = file;
         this.challenges = challenges;
+        this.dns = dns;
     }
 
-    /** Orders a certificate for a new key, and stores both. */
-    void order() throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+    /**
+     * An order whose wildcards are not validated yet.
+     *
+     * @param delay how long to wait before it is completed, so that all DNS servers have its challenges
+     */
+    record OpenOrder(Order order, List<Authorization> wildcards, Duration delay) {}
+
+    /** Places an order, validates its plain names, and puts the challenges of its wildcards into the DNS. */
+    OpenOrder begin() throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+        dns.checkConfigured();
         Order order = account().newOrder().domains(settings.hostNames()).create();
+        List<Authorization> wildcards = new ArrayList<>();
         for (Authorization authorization : order.getAuthorizations()) {
-            if (authorization.getStatus() != Status.VALID) {
-                validate(authorization);
+            if (authorization.getStatus() == Status.VALID) {
+                continue;
+            }
+            if (authorization.isWildcard()) {
+                wildcards.add(authorization);
+            } else {
+                validateByHttp(authorization);
             }
         }
+        offerInDns(wildcards);
+        return new OpenOrder(order, wildcards, dns.propagationDelay());
+    }
+
+    /** Obtains the certificate for a new key, and stores both. */
+    void complete(OpenOrder open) throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+        validateByDns(open.wildcards);
+        Order order = open.order;
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         KeyPair key = generator.generateKeyPair();
@@ -114,20 +147,55 @@ final class AcmeClient {
         }
     }
 
-    private void validate(Authorization authorization) throws AcmeException, InterruptedException {
-        String name = authorization.getIdentifier().getValue();
-        Http01Challenge challenge = authorization
-                .findChallenge(Http01Challenge.class)
-                .orElseThrow(() -> new AcmeException("the server does not offer the challenge HTTP-01 for " + name));
+    private void validateByHttp(Authorization authorization) throws AcmeException, InterruptedException {
+        Http01Challenge challenge = challenge(authorization, Http01Challenge.class);
         challenges.offer(challenge.getToken(), challenge.getAuthorization());
         try {
-            challenge.trigger();
-            if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
-                throw new AcmeException("it could not validate " + name + " (" + reason(challenge.getError())
-                        + "); that name must lead to the listener of api.acme on port 80");
-            }
+            validate(authorization, challenge, "that name must lead to the listener of api.acme on port 80");
         } finally {
             challenges.withdraw(challenge.getToken());
+        }
+    }
+
+    private void offerInDns(List<Authorization> wildcards) throws AcmeException, IOException {
+        try {
+            for (Authorization wildcard : wildcards) {
+                dns.offer(
+                        wildcard.getIdentifier().getValue(),
+                        challenge(wildcard, Dns01Challenge.class).getDigest());
+            }
+        } catch (AcmeException | IOException | RuntimeException e) {
+            dns.withdrawAll();
+            throw e;
+        }
+    }
+
+    private void validateByDns(List<Authorization> wildcards) throws AcmeException, InterruptedException {
+        try {
+            for (Authorization wildcard : wildcards) {
+                validate(
+                        wildcard,
+                        challenge(wildcard, Dns01Challenge.class),
+                        "all its DNS servers must have an update within api.acme.dns_propagation_delay");
+            }
+        } finally {
+            dns.withdrawAll();
+        }
+    }
+
+    private static <T extends Challenge> T challenge(Authorization authorization, Class<T> type) throws AcmeException {
+        return authorization
+                .findChallenge(type)
+                .orElseThrow(() -> new AcmeException("the server does not offer a " + type.getSimpleName() + " for "
+                        + authorization.getIdentifier().getValue()));
+    }
+
+    private static void validate(Authorization authorization, Challenge challenge, String advice)
+            throws AcmeException, InterruptedException {
+        challenge.trigger();
+        if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
+            throw new AcmeException("it could not validate "
+                    + authorization.getIdentifier().getValue() + " (" + reason(challenge.getError()) + "); " + advice);
         }
     }
 

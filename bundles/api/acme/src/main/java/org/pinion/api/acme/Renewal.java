@@ -77,15 +77,31 @@ final class Renewal implements ProblemSource, AutoCloseable {
     }
 
     private void renew() {
+        attempt(() -> {
+            AcmeClient.OpenOrder order = client.begin();
+            lane.schedule(order.delay(), () -> attempt(() -> complete(order)));
+        });
+    }
+
+    private void complete(AcmeClient.OpenOrder order)
+            throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+        client.complete(order);
+        CertificateFile.Issued issued =
+                file.read().orElseThrow(() -> new IOException("the new certificate is unreadable"));
+        LOG.info("obtained a certificate for {}, valid until {}", settings.hostNames(), issued.notAfter());
+        problem = null;
+        backoff = FIRST_BACKOFF;
+        // With a wrong clock every new certificate looks due, which must not become a loop of orders.
+        lane.schedule(issued.lifetime().dividedBy(10), this::check);
+    }
+
+    private interface Step {
+        void run() throws AcmeException, IOException, GeneralSecurityException, InterruptedException;
+    }
+
+    private void attempt(Step step) {
         try {
-            client.order();
-            CertificateFile.Issued issued =
-                    file.read().orElseThrow(() -> new IOException("the new certificate is unreadable"));
-            LOG.info("obtained a certificate for {}, valid until {}", settings.hostNames(), issued.notAfter());
-            problem = null;
-            backoff = FIRST_BACKOFF;
-            // With a wrong clock every new certificate looks due, which must not become a loop of orders.
-            lane.schedule(issued.lifetime().dividedBy(10), this::check);
+            step.run();
         } catch (AcmeException | IOException | GeneralSecurityException | RuntimeException e) {
             failed(e);
         } catch (InterruptedException stopping) {
