@@ -123,6 +123,12 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
 
     /** Sets the routes of the other APIs on the REST API's addresses. */
     void reserve(List<EndpointTable.ForeignRoute> routes) {
+        // It is called for every provider, and building the table is a noticeable part of the start.
+        synchronized (contributions) {
+            if (routes.equals(foreignRoutes)) {
+                return;
+            }
+        }
         change(() -> foreignRoutes = routes);
     }
 
