@@ -21,4 +21,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface RecordListener {
     /** A record was written or deleted by any peer, and the change is readable. A listener that was absent has to scan. */
     void changed(String table, String key);
+
+    /** The changes that follow come from a Raft snapshot, so they are in the order of their keys and not of their writes. */
+    default void installingSnapshot() {}
 }

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.maintenance.common.Waits;
@@ -58,6 +59,7 @@ final class RequestIndexer {
     private final Part<PinCodec> codec;
     private final Part<EventLog> events;
     private final Map<String, CompletableFuture<Usage>> watched = new ConcurrentHashMap<>();
+    private final AtomicLong orderLosses = new AtomicLong();
     private final Object writing = new Object();
 
     // Guarded by this.
@@ -90,10 +92,16 @@ final class RequestIndexer {
 
     /** Notes that records may have changed unnoticed. */
     synchronized void missedChanges() {
+        orderLost();
         missedChanges = true;
         if (compared.isDone()) {
             compared = new CompletableFuture<>();
         }
+    }
+
+    /** Notes that changes may be indexed in another order than they were written in. Never blocks. */
+    void orderLost() {
+        orderLosses.incrementAndGet();
     }
 
     /** Whether this peer has seen a request since it started. Never blocks. */
@@ -129,14 +137,21 @@ final class RequestIndexer {
         return compared;
     }
 
-    /** Runs the write of a new request, and returns its user's usage just before it in the order of all changes. */
+    /**
+     * Runs the write of a new request, and returns its user's usage just before it in the order of all changes. If that order
+     * is unknown, all other requests count as earlier ones.
+     */
     Usage usageBefore(Request request, Runnable write) {
         CompletableFuture<Usage> before = new CompletableFuture<>();
         watched.put(request.key(), before);
+        long losses = orderLosses.get();
         try {
             write.run();
             refreshExactly();
-            return Waits.await(before, RequestRecords.WRITE_TIMEOUT, "indexing the pin request");
+            Usage inOrder = Waits.await(before, RequestRecords.WRITE_TIMEOUT, "indexing the pin request");
+            return orderLosses.get() == losses
+                    ? inOrder
+                    : rows.usage(request.user()).minus(Usage.of(request));
         } finally {
             watched.remove(request.key());
         }

@@ -122,6 +122,11 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
     }
 
     @Override
+    public void installingSnapshot() {
+        indexer.orderLost();
+    }
+
+    @Override
     public void pinned(Pin pin) {
         if (indexer.hasRequests() || RequestMarks.isRestored(pin)) {
             checkLater(pin.cid(), SETTLE);

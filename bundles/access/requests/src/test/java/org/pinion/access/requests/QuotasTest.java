@@ -21,9 +21,11 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequest;
 import org.pinion.spi.access.QuotaExceededException;
@@ -34,6 +36,8 @@ import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.records.RecordListener;
 
 class QuotasTest {
     private static final long ANY = Quota.UNLIMITED;
@@ -83,6 +87,31 @@ class QuotasTest {
 
         cluster.sizes.put(cid(1), 5L);
         now(a.as(ALICE).pin(pin(2)));
+    }
+
+    @Test
+    void aRequestThatComesBackInASnapshotIsCheckedAgainstAllOthers() {
+        a.setQuota("alice", ANY, 1, ANY);
+        cluster.recordLink.cut();
+        now(b.as(ALICE).pin(pin(2)));
+        a.beforeRecordWrite = a.services.part(RecordListener.class).get()::installingSnapshot;
+        a.afterRecordWrite = cluster.recordLink::heal;
+
+        assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(1)))).hasMessageContaining("1 of 1 allowed pins are used");
+        assertThat(a.has(1)).isFalse();
+    }
+
+    @Test
+    void publishedVersionsTakeRoomFromRequests() throws IOException {
+        a.setQuota("alice", 1_000, ANY, ANY);
+        cluster.sizes.put(cid(9), 700L);
+        a.services.put(VersionOwners.class, () -> Map.of("alice", List.of(cid(9))));
+
+        assertThatThrownBy(() -> add(ALICE, 1, 4, () -> {})).hasMessageContaining("700 of 1000 allowed bytes are used");
+        add(ALICE, 1, 3, () -> {});
+        ByteQuotas quotas = a.services.part(ByteQuotas.class).get();
+        assertThat(quotas.allowance("alice")).contains(new ByteQuotas.Allowance(1_000, 1_000));
+        assertThat(quotas.allowance("bob")).isEmpty();
     }
 
     @Test

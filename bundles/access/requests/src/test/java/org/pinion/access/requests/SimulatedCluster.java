@@ -183,6 +183,9 @@ final class SimulatedCluster {
         /** Runs once, just before the next write of a record on this peer. */
         Runnable beforeRecordWrite = () -> {};
 
+        /** Runs once, just after the next write of a record on this peer. */
+        Runnable afterRecordWrite = () -> {};
+
         private final Map<Cid, NavigableMap<Long, Pin>> elements = new HashMap<>();
         private final InlineWorkers executors = new InlineWorkers();
         private final PeerId id;
@@ -254,7 +257,11 @@ final class SimulatedCluster {
             Runnable hook = beforeRecordWrite;
             beforeRecordWrite = () -> {};
             hook.run();
-            return broadcast(recordLink, change);
+            CompletionStage<Void> written = broadcast(recordLink, change);
+            Runnable after = afterRecordWrite;
+            afterRecordWrite = () -> {};
+            after.run();
+            return written;
         }
 
         private CompletionStage<Void> broadcast(Link link, Consumer<Peer> change) {

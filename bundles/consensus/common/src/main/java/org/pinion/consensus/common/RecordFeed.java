@@ -48,6 +48,17 @@ public final class RecordFeed {
         }
     }
 
+    /** Reports that the next changes come from a snapshot. A listener that throws does not affect the others. */
+    public void installingSnapshot() {
+        for (RecordListener listener : listeners.get()) {
+            try {
+                listener.installingSnapshot();
+            } catch (RuntimeException e) {
+                LOG.error("{} failed on a snapshot", listener.getClass().getName(), e);
+            }
+        }
+    }
+
     /** The metrics that every consensus reports for its records. */
     public List<Figure> figures(ClusterRecords records) {
         return List.of(

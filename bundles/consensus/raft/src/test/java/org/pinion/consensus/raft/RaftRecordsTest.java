@@ -90,7 +90,9 @@ class RaftRecordsTest {
             TestPeer b = cluster.start("b");
 
             assertThat(keys(b)).containsExactly("both", "imported", "written");
-            assertThat(b.changedRecords()).containsExactlyInAnyOrder("foreign", "imported", "written");
+            assertThat(b.changedRecords())
+                    .startsWith(TestPeer.SNAPSHOT)
+                    .containsExactlyInAnyOrder(TestPeer.SNAPSHOT, "foreign", "imported", "written");
             b.close();
         }
         Path backup = folder.resolve("b/raft.old.0");

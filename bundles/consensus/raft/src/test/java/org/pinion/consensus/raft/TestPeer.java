@@ -45,6 +45,7 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -53,6 +54,9 @@ import org.pinion.state.ProtobufPinCodec;
 
 /** A whole consensus component on a real datastore and a real host. */
 final class TestPeer implements AutoCloseable {
+    /** Stands among the {@link #changedRecords} where a snapshot began. */
+    static final String SNAPSHOT = "(snapshot)";
+
     /** For a busy machine the shortest that does not lead to elections without need. */
     private static final Map<String, Object> QUICK =
             Map.of("heartbeat.timeout", "500ms", "election.timeout", "500ms", "network.timeout", "5s");
@@ -98,7 +102,17 @@ final class TestPeer implements AutoCloseable {
                 PeerId.of(key),
                 folder,
                 RaftSettings.of(TestSection.of("consensus.raft", all)));
-        consensus.setListeners(listeners, (table, name) -> changedRecords.add(name));
+        consensus.setListeners(listeners, new RecordListener() {
+            @Override
+            public void changed(String table, String name) {
+                changedRecords.add(name);
+            }
+
+            @Override
+            public void installingSnapshot() {
+                changedRecords.add(SNAPSHOT);
+            }
+        });
         services.put(Datastore.class, new ForwardingDatastore(store) {
             @Override
             public void write(WriteBatch batch, Durability durability) {

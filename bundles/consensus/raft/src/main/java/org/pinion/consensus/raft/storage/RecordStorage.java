@@ -81,6 +81,7 @@ public final class RecordStorage {
         WriteBatch mark = new WriteBatch(Purpose.RECORDS);
         markInUse(mark);
         write.accept(mark);
+        feed.installingSnapshot();
         replace(records, write);
     }
 
