@@ -68,6 +68,7 @@ final class RequestChanges {
     private final RequestIndexer indexer;
     private final SharedPins pins;
     private final Quotas quotas;
+    private final OwnWrites ownWrites;
     private final Workers workers;
     private final InstantSource clock;
     private final Part<ClusterConfig> config;
@@ -93,6 +94,7 @@ final class RequestChanges {
         indexer = services.indexer();
         pins = services.pins();
         quotas = services.quotas();
+        ownWrites = services.ownWrites();
         workers = services.workers();
         clock = services.executors().clock();
         config = services.parts().of(ClusterConfig.class);
@@ -298,6 +300,10 @@ final class RequestChanges {
         }
         records.checkWritable();
         rows.beginWrite(request.key());
+        // An existing pin is checked all the same, because that also learns its size for the quota.
+        if (stored == null) {
+            ownWrites.begin(request);
+        }
         Pin written;
         try {
             putWithinQuota(request, credited);
@@ -313,9 +319,11 @@ final class RequestChanges {
                     new Pin(given.cid(), given.type(), given.allocations(), depth, given.reference(), null, options),
                     leaving);
         } catch (RuntimeException e) {
+            ownWrites.end(request);
             undo(request, e);
             throw e;
         }
+        ownWrites.end(request);
         rows.endWrite(request.key());
         records.end(leaving);
         return written;

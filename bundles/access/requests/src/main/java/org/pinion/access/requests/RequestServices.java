@@ -26,7 +26,8 @@ record RequestServices(
         RequestRows rows,
         RequestIndexer indexer,
         SharedPins pins,
-        Quotas quotas) {
+        Quotas quotas,
+        OwnWrites ownWrites) {
     /** Each worker waits for two commits, so their number is the size of a group commit. */
     private static final int WORKERS = 64;
 
@@ -39,6 +40,14 @@ record RequestServices(
         RequestIndexer indexer = new RequestIndexer(rows, parts);
         SharedPins pins = new SharedPins(records, parts, workers, executors.clock());
         return new RequestServices(
-                parts, executors, workers, records, rows, indexer, pins, new Quotas(parts, rows, indexer, pins));
+                parts,
+                executors,
+                workers,
+                records,
+                rows,
+                indexer,
+                pins,
+                new Quotas(parts, rows, indexer, pins),
+                new OwnWrites());
     }
 }

@@ -117,7 +117,10 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
         if (table.equals(RequestRecords.TABLE)) {
             indexer.changed(key);
             indexSoon();
-            checkLater(Request.cidOf(key), SETTLE);
+            startTicking();
+            if (!services.ownWrites().includes(key)) {
+                checkLater(Request.cidOf(key), SETTLE);
+            }
         }
     }
 
@@ -128,7 +131,8 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
 
     @Override
     public void pinned(Pin pin) {
-        if (indexer.hasRequests() || RequestMarks.isRestored(pin)) {
+        if ((indexer.hasRequests() || RequestMarks.isRestored(pin))
+                && !services.ownWrites().includes(pin)) {
             checkLater(pin.cid(), SETTLE);
         }
     }
@@ -319,6 +323,11 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
     }
 
     private void check(Cid cid) {
+        if (pins.isLocked(cid)) {
+            // The running write may not know of the change that this check is for.
+            checkLater(cid, SETTLE);
+            return;
+        }
         try {
             List<Request> requests = records.tidy(cid);
             if (indexer.isCompared()) {

@@ -186,6 +186,21 @@ class ConvergenceTest {
     }
 
     @Test
+    void aRequestThatArrivesDuringTheFirstWriteOfAPinIsNotOverlooked() {
+        cluster.recordLink.cut();
+        cluster.pinLink.cut();
+        now(b.as(BOB).pin(pin(1)));
+        b.stopBundle();
+        a.beforePinWrite = cluster.recordLink::heal;
+        now(a.as(ALICE).pin(pin(1, o -> o.expireAt(cluster.in(Duration.ofHours(1))))));
+        assertThat(a.shared(1).expireAt()).isNotNull();
+
+        cluster.settle();
+
+        assertThat(a.shared(1).expireAt()).isNull();
+    }
+
+    @Test
     void anUnpinByAGoPeerEndsAllRequests() {
         now(a.as(ALICE).pin(pin(1)));
         now(a.as(BOB).pin(pin(1)));
