@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
@@ -41,9 +42,10 @@ final class SiteBench {
     private static final int RULES = Integer.getInteger("sites.rules", 500_000);
     private static final int FILES = 200;
     private static final int CLIENTS = 4;
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS = 15;
+    private static final int LIST_ROUNDS = 7;
     private static final Duration ROUND = Duration.ofSeconds(1);
-    private static final Duration WARM_UP = Duration.ofSeconds(6);
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
 
     private final Path folder;
     private final Table table;
@@ -80,7 +82,7 @@ final class SiteBench {
                     .strip()
                     .split("\\s+", -1);
             String gateway = "http://127.0.0.1:" + port;
-            compareNames("", gateway + "/ipfs/" + cid, gateway + printed[printed.length - 1]);
+            compareNames("", gateway + "/ipfs/" + cid, gateway + printed[printed.length - 1], WARM_UP);
             writeList(cid);
             compareLists(peer, gateway + "/ipfs/" + cid);
         }
@@ -90,18 +92,27 @@ final class SiteBench {
         }
     }
 
-    private void compareNames(String who, String byCid, String byName) {
-        rate(byCid, WARM_UP.dividedBy(2));
-        rate(byName, WARM_UP.dividedBy(2));
+    /** Short rounds are compared in pairs, because the rates drift by more than they differ. */
+    private void compareNames(String who, String byCid, String byName, Duration warmUp) {
+        for (long i = 0; i < warmUp.dividedBy(ROUND) / 2; i++) {
+            rate(byCid, ROUND);
+            rate(byName, ROUND);
+        }
         List<Double> cids = new ArrayList<>();
         List<Double> names = new ArrayList<>();
         for (int i = 0; i < ROUNDS; i++) {
-            cids.add(rate(byCid, ROUND));
-            names.add(rate(byName, ROUND));
+            cids.add(rate(byCid, ROUND.dividedBy(2)));
+            names.add(rate(byName, ROUND.dividedBy(2)));
         }
         table.row(who + "files of a site by CID", "requests/s", Bench.median(cids));
         table.row(who + "the same by its IPNS name", "requests/s", Bench.median(names));
-        table.row("    of the rate by CID", "%", 100 * Bench.median(names) / Bench.median(cids));
+        table.row("    of the rate by CID", "%", medianPercent(names, cids));
+    }
+
+    private static double medianPercent(List<Double> rates, List<Double> baselines) {
+        return Bench.median(IntStream.range(0, rates.size())
+                .mapToObj(i -> 100 * rates.get(i) / baselines.get(i))
+                .toList());
     }
 
     /** Double hashes, which cost the most to match, and last a rule whose effect shows that the list was read. */
@@ -121,7 +132,7 @@ final class SiteBench {
         double before = ProcessUse.megabytes(peer.pid(), "VmRSS");
         List<Double> without = new ArrayList<>();
         List<Double> with = new ArrayList<>();
-        for (int i = 0; i < ROUNDS; i++) {
+        for (int i = 0; i < LIST_ROUNDS; i++) {
             without.add(rate(url, ROUND));
             Files.createLink(active, list);
             awaitStatus(url, 410);
@@ -137,22 +148,23 @@ final class SiteBench {
             awaitStatus(url, 404);
         }
         table.row("files by CID with that list", "requests/s", Bench.median(with));
-        table.row("    of the rate without it", "%", 100 * Bench.median(with) / Bench.median(without));
+        table.row("    of the rate without it", "%", medianPercent(with, without));
     }
 
     private void runKubo(Path program) throws IOException {
         int port = TestPeer.freePort();
         Path home = folder.resolve("kubo");
-        try (KuboNode kubo = new KuboNode(
-                        program,
-                        home,
-                        config -> config.withObject("/Addresses").put("Gateway", "/ip4/127.0.0.1/tcp/" + port))
+        try (KuboNode kubo = new KuboNode(program, home, config -> {
+                    config.withObject("/Addresses").put("Gateway", "/ip4/127.0.0.1/tcp/" + port);
+                    // Without a router Kubo does not resolve even its own names. It has no bootstrap peers.
+                    config.withObject("/Routing").put("Type", "dhtclient");
+                })
                 .awaitReady()) {
             String cid = kubo.ipfs("add", "-rQ", site.toString()).strip();
             String name =
                     kubo.ipfs("name", "publish", "--allow-offline", "-Q", cid).strip();
             String url = "http://127.0.0.1:" + port + "/ipfs/" + cid;
-            compareNames("Kubo: ", url, "http://127.0.0.1:" + port + "/ipns/" + name);
+            compareNames("Kubo: ", url, "http://127.0.0.1:" + port + "/ipns/" + name, ROUND.multipliedBy(2));
             double before = ProcessUse.megabytes(kubo.pid(), "VmRSS");
             writeList(cid);
             Files.copy(
