@@ -53,29 +53,21 @@ class TracingTest {
                     .ctlWithInput("content", "add", "-Q", "-")
                     .expectSuccess()
                     .strip();
-            ask(cluster, "POST", "/pins/" + cid);
-            ask(cluster, "GET", "/pins/" + cid);
             Await.until(
                     "spans of both peers",
                     PATIENCE,
                     () -> {
+                        // The APIs respond before the bundle for tracing has started.
+                        ask(cluster, "POST", "/pins/" + cid);
+                        ask(cluster, "GET", "/pins/" + cid);
                         List<Received> all = receiver.spans();
-                        boolean complete = has(all, "LogPin") && has(all, "Status") && servers(all) > 0;
+                        boolean complete = has(all, "LogPin") && has(all, "Status") && hasCallBetweenPeers(all);
                         return complete
                                 ? ""
                                 : all.stream().map(Received::name).toList().toString();
                     },
                     cluster.peer(0)::log);
-            Received call = receiver.spans().stream()
-                    .filter(span -> span.attributes().containsKey("rpc.method"))
-                    .filter(span -> span.span().getKindValue() == 2)
-                    .findFirst()
-                    .orElseThrow();
             assertThat(receiver.spans()).allMatch(span -> span.traceId().equals(TRACE));
-            assertThat(receiver.spans()).anySatisfy(caller -> {
-                assertThat(caller.id()).isEqualTo(call.parent());
-                assertThat(caller.resource()).isNotEqualTo(call.resource());
-            });
         }
     }
 
@@ -83,11 +75,14 @@ class TracingTest {
         return all.stream().anyMatch(span -> span.name().equals(name));
     }
 
-    private static long servers(List<Received> all) {
+    /** Whether the span of an RPC server is the child of a span of another peer. */
+    private static boolean hasCallBetweenPeers(List<Received> all) {
         return all.stream()
                 .filter(span -> span.attributes().containsKey("rpc.method"))
                 .filter(span -> span.span().getKindValue() == 2)
-                .count();
+                .anyMatch(call -> all.stream()
+                        .anyMatch(caller -> caller.id().equals(call.parent())
+                                && !caller.resource().equals(call.resource())));
     }
 
     private static void ask(TestCluster cluster, String method, String path) throws Exception {
