@@ -159,6 +159,7 @@ class AcmeTest {
     }
 
     @Test
+    @Extended
     void wildcardsAreValidatedByDynamicUpdatesThatLeaveNoRecordBehind() throws Exception {
         int challengePort = TestPeer.freePort();
         int gatewayPort = TestPeer.freePort();

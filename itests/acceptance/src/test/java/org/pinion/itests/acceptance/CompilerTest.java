@@ -32,6 +32,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** How a peer's code is compiled, as Java itself tells: its options say it in a roundabout way, which a release may end. */
+@Extended
 class CompilerTest {
     private static final Pattern COMPILED = Pattern.compile("(?m)^\\d+ ([1-4]) \\d+ (\\S+)");
 

@@ -46,6 +46,7 @@ import org.pinion.itests.testkit.TestPeer;
  * does not, both behind a name that only the proxy knows.
  */
 @Timeout(180)
+@Extended
 class CtlProxyTest {
     private static final String NAME = "peer.example";
     private static final String PASSWORD = "password";

@@ -48,6 +48,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What Prometheus finds at three running peers, and whether etc/monitoring asks for what is there. */
+@Extended
 class MetricsTest {
     private static final Path MONITORING = Path.of("..", "..", "etc", "monitoring");
     private static final Pattern SERIES = Pattern.compile("\\b(?:ipfscluster|pinion|process)_[a-z0-9_]+\\b");
