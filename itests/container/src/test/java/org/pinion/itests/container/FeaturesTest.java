@@ -136,8 +136,9 @@ class FeaturesTest {
                 "the list of features",
                 LIMIT,
                 () -> {
-                    String features = shell(peer, "feature:list -i");
-                    return wanted.test(features) ? "" : features;
+                    // Karaf registers its commands on a thread of its own, which the shell's socket can overtake.
+                    Program.Result listed = peer.service("shell", "-c", "feature:list -i");
+                    return listed.exitCode() == 0 && wanted.test(listed.out()) ? "" : listed.out() + listed.err();
                 },
                 peer::log);
     }
