@@ -102,7 +102,7 @@ class QuotasTest {
     }
 
     @Test
-    void publishedVersionsTakeRoomFromRequests() throws IOException {
+    void publishedVersionsCountAgainstTheQuotaOfRequests() throws IOException {
         a.setQuota("alice", 1_000, ANY, ANY);
         cluster.sizes.put(cid(9), 700L);
         a.services.put(VersionOwners.class, () -> Map.of("alice", List.of(cid(9))));

@@ -226,7 +226,7 @@ public final class NameEndpoints implements EndpointProvider {
         String name = history.name();
         NameVersion live = history.live().orElseThrow(() -> NamePublisher.unknown(name));
         boolean isChosen = !call.text("cid").isEmpty();
-        NameVersion target = (isChosen ? withCid(history, cid(call)) : history.previous())
+        NameVersion target = (isChosen ? withCid(history.versions(), cid(call)) : history.previous())
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
                         name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
@@ -242,10 +242,8 @@ public final class NameEndpoints implements EndpointProvider {
         return start(call, new Publication.Request(name, attempt, OptionalLong.of(target.origin()), List.of()));
     }
 
-    private static Optional<NameVersion> withCid(VersionHistory history, Cid cid) {
-        return history.versions().stream()
-                .filter(version -> version.cid().equals(cid))
-                .findFirst();
+    private static Optional<NameVersion> withCid(List<NameVersion> versions, Cid cid) {
+        return versions.stream().filter(version -> version.cid().equals(cid)).findFirst();
     }
 
     private static Cid cid(EndpointCall call) {
@@ -257,11 +255,8 @@ public final class NameEndpoints implements EndpointProvider {
                 NameRequests.duration(WAIT_TIMEOUT, call.text(WAIT_TIMEOUT), Duration.ofSeconds(1), MAX_WAIT);
         Instant now = now();
         // A rollback must not move content from one quota to another.
-        String owner = history.keptVersions().stream()
-                .filter(version -> version.cid().equals(cid))
-                .map(NameVersion::owner)
-                .findFirst()
-                .orElseGet(() -> NameRequests.owner(call));
+        String owner =
+                withCid(history.keptVersions(), cid).map(NameVersion::owner).orElseGet(() -> NameRequests.owner(call));
         return PublishAttempt.start(cid, now, now.plus(timeout), requests.author(call), policy, SourceSequences.NONE)
                 .ownedBy(owner);
     }

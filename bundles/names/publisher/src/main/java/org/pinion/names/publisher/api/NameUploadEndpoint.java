@@ -98,8 +98,8 @@ public final class NameUploadEndpoint implements EndpointProvider {
         VersionHistory history = requests.writable(call);
         boolean isUpdate = history.live().isPresent();
         VersionPolicy policy = requests.policy(call, history, "");
-        Adder limited = quota.room(history, NameRequests.owner(call), policy)
-                .map(room -> meteredAdder.get().addingTo(new UploadMeter(room)))
+        Adder limited = quota.budget(history, NameRequests.owner(call), policy)
+                .map(budget -> meteredAdder.get().addingTo(new UploadMeter(budget)))
                 .orElseGet(adder::get);
         Exchange exchange = call.exchange();
         PartSource files = new PartSource(new MultipartReader(
@@ -148,17 +148,17 @@ public final class NameUploadEndpoint implements EndpointProvider {
 
     /** Stops an upload at the block that does not fit into the quota. */
     private static final class UploadMeter implements AddTarget {
-        private final VersionQuota.Room room;
+        private final VersionQuota.Budget budget;
         private long receivedBytes;
 
-        UploadMeter(VersionQuota.Room room) {
-            this.room = room;
+        UploadMeter(VersionQuota.Budget budget) {
+            this.budget = budget;
         }
 
         @Override
         public void receive(int bytes) {
             receivedBytes += bytes;
-            room.check(receivedBytes);
+            budget.check(receivedBytes);
         }
 
         @Override

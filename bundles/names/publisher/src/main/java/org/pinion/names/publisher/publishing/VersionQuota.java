@@ -42,11 +42,11 @@ public final class VersionQuota {
     private final Executors executors;
 
     /**
-     * What a user has for a new version.
+     * A user's quota as it applies to a new version.
      *
      * @param usedBytes the usage without the versions that the new one releases
      */
-    public record Room(String user, long usedBytes, long allowedBytes) {
+    public record Budget(String user, long usedBytes, long allowedBytes) {
         /** Throws {@link QuotaExceededException} unless content of at least that size fits. */
         public void check(long bytes) {
             if (bytes > allowedBytes - usedBytes) {
@@ -70,8 +70,8 @@ public final class VersionQuota {
         this.executors = executors;
     }
 
-    /** The room for a new version of a name; empty if it has no owner, or the owner's bytes are not limited. */
-    public Optional<Room> room(VersionHistory history, String owner, VersionPolicy policy) {
+    /** The budget for a new version of a name; empty if it has no owner, or the owner's bytes are not limited. */
+    public Optional<Budget> budget(VersionHistory history, String owner, VersionPolicy policy) {
         if (owner.isEmpty()) {
             return Optional.empty();
         }
@@ -81,13 +81,13 @@ public final class VersionQuota {
                     .filter(version -> version.owner().equals(owner))
                     .mapToLong(version -> sizes.get().size(version.cid()).orElse(0))
                     .sum();
-            return new Room(owner, Math.max(0, allowance.usedBytes() - releasedBytes), allowance.allowedBytes());
+            return new Budget(owner, Math.max(0, allowance.usedBytes() - releasedBytes), allowance.allowedBytes());
         });
     }
 
     /** Begins to check an attempt whose content is not pinned for it yet. Fails if not even one byte is free. */
     Check begin(VersionHistory history, PublishAttempt attempt) {
-        roomFor(history, attempt).ifPresent(room -> room.check(1));
+        budgetFor(history, attempt).ifPresent(budget -> budget.check(1));
         boolean isDirect = pinset.get()
                 .get(attempt.cid())
                 .filter(pin -> pin.maxDepth() == 0)
@@ -95,11 +95,11 @@ public final class VersionQuota {
         return new Check(attempt, executors.nanoTime() + (isDirect ? SIZE_DELAY.toNanos() : 0));
     }
 
-    /** Content that the name keeps already needs no room, so a user who is over the quota can still roll back. */
-    private Optional<Room> roomFor(VersionHistory history, PublishAttempt attempt) {
+    /** Content that the name keeps already needs no quota, so a user who is over the quota can still roll back. */
+    private Optional<Budget> budgetFor(VersionHistory history, PublishAttempt attempt) {
         return history.kept().contains(attempt.cid())
                 ? Optional.empty()
-                : room(history, attempt.owner(), attempt.policy());
+                : budget(history, attempt.owner(), attempt.policy());
     }
 
     /** The check of one attempt. */
@@ -118,12 +118,12 @@ public final class VersionQuota {
          * @throws QuotaExceededException if its size, or what this peer has fetched of it, is too large
          */
         boolean passes(VersionHistory history) {
-            Room room = roomFor(history, attempt).orElse(null);
-            if (room == null) {
+            Budget budget = budgetFor(history, attempt).orElse(null);
+            if (budget == null) {
                 return true;
             }
             OptionalLong size = sizes.get().size(attempt.cid());
-            room.check(size.orElseGet(() -> fetchedBytes(attempt.cid())));
+            budget.check(size.orElseGet(() -> fetchedBytes(attempt.cid())));
             return size.isPresent() && executors.nanoTime() - sizeValidFromNanos >= 0;
         }
     }
