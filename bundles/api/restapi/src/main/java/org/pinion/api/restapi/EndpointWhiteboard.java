@@ -17,13 +17,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
-import org.osgi.service.component.ComponentServiceObjects;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -49,14 +48,16 @@ import org.slf4j.LoggerFactory;
 public final class EndpointWhiteboard {
     private static final Logger LOG = LoggerFactory.getLogger(RestApi.PID);
 
+    private final BundleContext context;
     private final PeerEndpoints endpoints;
     private final AtomicInteger providers = new AtomicInteger();
     private final AtomicLong apiChanges = new AtomicLong();
-    private final Map<ServiceReference<HttpApi>, ComponentServiceObjects<HttpApi>> apis = new ConcurrentHashMap<>();
+    private final Set<ServiceReference<HttpApi>> apis = ConcurrentHashMap.newKeySet();
 
     /** Starts without providers. */
     @Activate
-    public EndpointWhiteboard(@Reference PeerEndpoints endpoints) {
+    public EndpointWhiteboard(BundleContext context, @Reference PeerEndpoints endpoints) {
+        this.context = context;
         this.endpoints = endpoints;
     }
 
@@ -78,8 +79,8 @@ public final class EndpointWhiteboard {
             policy = ReferencePolicy.DYNAMIC,
             service = HttpApi.class,
             target = "(!(" + RestApi.LEGACY + "=*))")
-    void addApi(ServiceReference<HttpApi> reference, ComponentServiceObjects<HttpApi> api) {
-        apis.put(reference, api);
+    void addApi(ServiceReference<HttpApi> reference) {
+        apis.add(reference);
         updatedApi(reference);
     }
 
@@ -95,30 +96,33 @@ public final class EndpointWhiteboard {
         }
     }
 
-    /** Getting a service may activate it, so no lock is held; a concurrent change repeats the work instead. */
+    /**
+     * Getting a service may activate it, so no lock is held; a concurrent change repeats the work instead. The services come from
+     * the bundle context, because Felix's {@code ServiceObjects.ungetService} can throw when two threads release one service at once.
+     */
     private void reserveSharedRoutes() {
         long seen;
         do {
             seen = apiChanges.get();
             List<HttpApi> all = new ArrayList<>();
-            List<Runnable> releases = new ArrayList<>();
+            List<ServiceReference<HttpApi>> inUse = new ArrayList<>();
             try {
-                for (ComponentServiceObjects<HttpApi> source : apis.values()) {
-                    HttpApi api = source.getService();
+                for (ServiceReference<HttpApi> reference : apis) {
+                    HttpApi api = context.getService(reference);
                     if (api != null) {
                         all.add(api);
-                        releases.add(() -> source.ungetService(api));
+                        inUse.add(reference);
                     }
                 }
                 endpoints.reserve(sharedRoutes(all));
             } finally {
-                releases.forEach(Runnable::run);
+                inUse.forEach(context::ungetService);
             }
         } while (seen != apiChanges.get());
     }
 
     /** The routes of the other APIs that listen on an address of the REST API. */
-    static List<EndpointTable.ForeignRoute> sharedRoutes(List<HttpApi> all) {
+    private static List<EndpointTable.ForeignRoute> sharedRoutes(List<HttpApi> all) {
         Set<Multiaddr> addresses = new HashSet<>();
         all.stream()
                 .filter(RestApi.class::isInstance)

@@ -24,11 +24,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
@@ -199,12 +201,29 @@ class ContributedEndpointsTest {
     void anEndpointCannotHideARouteOfAnotherApiOnTheSameAddress() throws IOException {
         Route page = new Route("Page", "GET", "/greetings/{path...}", Replies::empty);
         HttpApi guest = new Guest("webui", api.api.settings(), List.of(page));
-        api.endpoints.reserve(EndpointWhiteboard.sharedRoutes(List.of(api.api, guest)));
+        EndpointWhiteboard whiteboard = whiteboardOf(List.of(() -> api.api, () -> guest));
 
-        contribute(GREET);
+        whiteboard.addProvider(() -> List.of(GREET));
 
         assertThat(get("/greetings/x")).startsWith("404");
         assertThat(api.endpoints.problems().get(0).text()).contains("Greet", "Page", "webui");
+    }
+
+    @Test
+    void anEndpointIsServedWhileAnotherApiCannotBeActivated() throws IOException {
+        EndpointWhiteboard whiteboard = whiteboardOf(List.of(() -> api.api, () -> null));
+
+        whiteboard.addProvider(() -> List.of(GREET));
+
+        assertThat(get("/greetings/x")).startsWith("200");
+    }
+
+    private EndpointWhiteboard whiteboardOf(List<Supplier<HttpApi>> apis) {
+        TestServices services = new TestServices();
+        EndpointWhiteboard whiteboard = new EndpointWhiteboard(services.context(), api.endpoints);
+        apis.forEach(one ->
+                whiteboard.addApi(services.add(HttpApi.class, one, Map.of()).getReference()));
+        return whiteboard;
     }
 
     private record Guest(String name, HttpSettings settings, List<Route> routes) implements HttpApi {
