@@ -202,9 +202,13 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void saysWhyAPinFailedAtBothWidthsAndRetriesIt() throws Exception {
+    void listsAPinOnceItFailsSaysWhyAtBothWidthsAndRetriesIt() throws Exception {
         String missing = "bafkreiaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
+        browser.open(open.apiPort(), "pins?status=error");
+        browser.awaitText(".card", "No pin matches");
         open.post("/pins/" + missing + "?name=nobody+has+it");
+        browser.awaitText("table.pins", "nobody has it");
+
         cluster.awaitStatus(open, missing, "pin_error", 2);
         browser.open(open.apiPort(), "pins/" + missing);
         browser.awaitText(".browser", "No peer has a complete copy");

@@ -26,7 +26,7 @@ import {inGroups, undoBar} from './pin-actions.js';
 import {pinRow, updateRow} from './pin-row.js';
 import {PinSelection} from './pin-selection.js';
 import {ScrollingTable} from './scrolling-table.js';
-import {count} from './text.js';
+import {count, kind} from './text.js';
 
 /** @typedef {import('./options.js').Pin} Pin */
 /** @typedef {{key: string, reverse: boolean}} Order */
@@ -141,9 +141,13 @@ function showList(root, query, signal) {
   lastControl && document.getElementById(lastControl)?.focus();
   lastControl = '';
 
+  // Pins fail again at every retry, so a list that may leave out failed pins would reload without end.
+  const listsAllFailures = () => status === 'error' && !text && !hours && table.querySelectorAll('tr[data-cid]').length < PAGE_SIZE;
+  const isUnlistedFailure = (event) => event.type === 'status_changed' && kind(event.status) === 'bad' &&
+      listsAllFailures() && !table.querySelector(`tr[data-cid="${CSS.escape(event.cid)}"]`);
   let timer = 0;
   listen(signal, (event, isOld) => {
-    if (!isOld && /^(pin_|reset|cut)/.test(event.type)) {
+    if (!isOld && (/^(pin_|reset|cut)/.test(event.type) || isUnlistedFailure(event))) {
       clearTimeout(timer);
       timer = setTimeout(() => {
         // Rows must not move while the user reads further down or works with them.
