@@ -24,6 +24,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,6 +156,35 @@ class RequestsAndQuotasTest {
             assertThat(send(leader, "root", "GET", "/allocations/" + RaftPeers.cid("minority"))
                             .status())
                     .isEqualTo(404);
+        }
+    }
+
+    @Test
+    void underRaftConcurrentPublishesGetExactlyTheQuota() throws Exception {
+        try (RaftPeers raft = RaftPeers.of(3, folder, RaftPeers::impatient).start()) {
+            List<TestPeer> peers = raft.all();
+            TestPeer leader = raft.leader(peers.get(0));
+            addUsers(peers);
+            expect(leader, "root", "POST", "/quotas/alice?bytes=2500");
+            List<String> paths = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                String name = "site" + i;
+                String created =
+                        expect(leader, "root", "POST", "/tokens?user=alice&role=add&name=" + name + "&publish=" + name);
+                tokens.put(name, JSON.readTree(created).get("token").asText());
+                String cid = root(add(leader, "root", "cid-version=1", name.repeat(200)));
+                paths.add("/names/" + name + "/versions?cid=" + cid);
+            }
+            peers.forEach(peer -> await(peer, "site5", "/whoami", "alice"));
+
+            List<CompletableFuture<Rest.Answer>> publishes = IntStream.range(0, 6)
+                    .mapToObj(i -> send(peers.get(i % 3), "site" + i, "POST", paths.get(i), ""))
+                    .toList();
+
+            assertThat(publishes.stream().map(publish -> publish.join().body()))
+                    .filteredOn(body -> body.contains("\"switched\":true"))
+                    .hasSize(2);
+            await(leader, "alice", "/quotas/alice", "\"bytes\":2000,");
         }
     }
 

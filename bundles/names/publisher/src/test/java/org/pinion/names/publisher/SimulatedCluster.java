@@ -57,6 +57,9 @@ final class SimulatedCluster {
     /** The quotas on bytes, against which only versions count. */
     final Map<String, Long> quotas = new HashMap<>();
 
+    /** Runs once, when the next write has reached the peers. */
+    Runnable afterNextWrite = () -> {};
+
     int lookups;
     boolean trustsEverybody;
 
@@ -122,6 +125,9 @@ final class SimulatedCluster {
         List<SimulatedPeer> reached = reachableFrom(from);
         reached.forEach(peer -> apply(peer, write));
         reached.forEach(peer -> peer.recordChanged(table, key));
+        Runnable once = afterNextWrite;
+        afterNextWrite = () -> {};
+        once.run();
     }
 
     private static void apply(SimulatedPeer peer, Write write) {

@@ -19,10 +19,14 @@ import static org.pinion.names.publisher.SimulatedCluster.cid;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
@@ -69,6 +73,74 @@ class VersionQuotaTest {
         assertThat(operator.target()).contains("/ipfs/" + cid("one"));
         operator.publish("two");
         assertThat(operator.ownedBy("ci")).containsExactly(cid("two"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"blog", "docs"})
+    void ofTwoPublishesThatDoNotFitTogetherTheOlderOneSwitches(String older) {
+        cluster.quotas.put("ci", 70L);
+        SimulatedPeer other = secondPeerOfTheUser();
+        Map<String, Supplier<Cursor<?>>> starts =
+                Map.of("blog", () -> user.begin("one"), "docs", () -> other.begin("two", "name=docs"));
+        String younger = older.equals("blog") ? "docs" : "blog";
+        Map<String, Cursor<?>> publishes = new HashMap<>();
+        publishes.put(older, starts.get(older).get());
+        cluster.advance(Duration.ofSeconds(1));
+        publishes.put(younger, starts.get(younger).get());
+
+        // The publish of docs is checked between the reservation of blog and its switch.
+        cluster.afterNextWrite = () -> publishes.get("docs").next();
+        publishes.get("blog").next();
+        cluster.advance(Duration.ofSeconds(1));
+        publishes.get(older).next();
+
+        assertThatThrownBy(() -> user.finish(publishes.get(younger))).hasMessageContaining("40 of 70 allowed bytes");
+        assertThat(operator.ownedBy("ci")).containsExactly(cid(older.equals("blog") ? "one" : "two"));
+    }
+
+    @Test
+    void twoPublishesThatFitTogetherDoNotWaitForEachOther() {
+        try (Cursor<?> blog = user.begin("one");
+                Cursor<?> docs = secondPeerOfTheUser().begin("two", "name=docs")) {
+            cluster.afterNextWrite = docs::next;
+            blog.next();
+        }
+
+        assertThat(operator.ownedBy("ci")).containsExactlyInAnyOrder(cid("one"), cid("two"));
+    }
+
+    @Test
+    void theReservationOfAPeerThatStoppedEndsWithItsLease() {
+        cluster.quotas.put("ci", 70L);
+        Cursor<?> blog = user.begin("one", "wait-timeout=30s");
+        cluster.afterNextWrite = () -> {
+            throw new IllegalStateException("power loss");
+        };
+        assertThatThrownBy(blog::next).hasMessage("power loss");
+        SimulatedPeer other = secondPeerOfTheUser();
+
+        assertThatThrownBy(() -> other.publish("two", "name=docs", "wait-timeout=3s"))
+                .hasMessageContaining("another publish of ci has reserved the quota");
+        cluster.skip(Duration.ofSeconds(30));
+        other.publish("two", "name=docs");
+
+        assertThat(operator.ownedBy("ci")).containsExactly(cid("two"));
+    }
+
+    @Test
+    void aVersionCountsBeforeItsSizeHasArrived() {
+        cluster.quotas.put("ci", 70L);
+        user.publish("one");
+        cluster.sizes.remove(cid("one"));
+
+        assertThatThrownBy(() -> secondPeerOfTheUser().publish("two", "name=docs", "wait-timeout=3s"))
+                .hasMessageContaining("has reserved the quota");
+        assertThat(operator.ownedBy("ci")).containsExactly(cid("one"));
+    }
+
+    private SimulatedPeer secondPeerOfTheUser() {
+        operator.caller = new Caller(Caller.Kind.USER, "ci", Role.ADD, "token", Map.of(Caller.PUBLISH_NAME, "docs"));
+        return operator;
     }
 
     @Test

@@ -91,7 +91,7 @@ public final class NameEndpoints implements EndpointProvider {
         this.pins = pins;
         this.executors = executors;
         replication = new ReplicationCheck(parts);
-        quota = new VersionQuota(parts, executors);
+        quota = new VersionQuota(parts);
     }
 
     @Override

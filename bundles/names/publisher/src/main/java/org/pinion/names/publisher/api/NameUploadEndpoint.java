@@ -75,7 +75,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
         this.requests = requests;
         adder = parts.of(Adder.class);
         meteredAdder = parts.of(TargetedAdder.class);
-        quota = new VersionQuota(parts, executors);
+        quota = new VersionQuota(parts);
     }
 
     @Override

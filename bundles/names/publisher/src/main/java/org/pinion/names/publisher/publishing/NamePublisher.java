@@ -74,6 +74,11 @@ public final class NamePublisher {
         store.put(name, attempt);
     }
 
+    /** Records a change of a running attempt. */
+    void update(String name, PublishAttempt attempt) {
+        store.put(name, attempt);
+    }
+
     /** Gives an attempt up, so that its pin is released. */
     void abandon(String name, PublishAttempt attempt, String reason) {
         try {
@@ -86,6 +91,10 @@ public final class NamePublisher {
                     attempt.deadline(),
                     e.getMessage());
         }
+    }
+
+    List<VersionHistory> readAllHistories() {
+        return store.readAll();
     }
 
     VersionHistory history(String name) {

@@ -43,7 +43,7 @@ public final class Publication implements Cursor<Publication.Progress> {
     private final NamePublisher publisher;
     private final VersionPins pins;
     private final ReplicationCheck replication;
-    private final VersionQuota.Check quota;
+    private final QuotaCheck quota;
     private final Executors executors;
     private final Request request;
     private final CountDownLatch cancelled = new CountDownLatch(1);
@@ -81,7 +81,7 @@ public final class Publication implements Cursor<Publication.Progress> {
         this.replication = replication;
         this.executors = executors;
         this.request = request;
-        this.quota = quota.begin(publisher.history(request.name), request.attempt);
+        this.quota = new QuotaCheck(quota, publisher, executors, request.name, request.attempt);
         publisher.begin(request.name, request.attempt);
         startedNanos = executors.nanoTime();
     }
@@ -108,7 +108,7 @@ public final class Publication implements Cursor<Publication.Progress> {
         }
         // A write that times out may still take effect, so the lease has to keep the pin until it expires.
         ended = true;
-        return new Progress(copies, Optional.of(publisher.switchTo(request.name, request.attempt, request.origin)));
+        return new Progress(copies, Optional.of(publisher.switchTo(request.name, quota.attempt(), request.origin)));
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */
@@ -121,7 +121,7 @@ public final class Publication implements Cursor<Publication.Progress> {
             }
             ReplicationCheck.Copies copies = replication.of(
                     pins.ensure(publisher.history(request.name), attempt.cid(), attempt.policy(), request.holders));
-            ready = quota.passes(publisher.history(request.name)) && copies.areEnough();
+            ready = quota.allowsSwitch(copies.areEnough());
             checkedNanos = executors.nanoTime();
             reported = true;
             if (cancelled.getCount() == 0) {
@@ -133,7 +133,7 @@ public final class Publication implements Cursor<Publication.Progress> {
                         ErrorCode.TIMEOUT,
                         "after " + GoDuration.format(timeout) + ", " + attempt.cid() + " has " + copies
                                 + (copies.areEnough()
-                                        ? ", but no holder has reported its size, which the quota needs; try again"
+                                        ? ", but " + quota.obstacle() + "; try again"
                                         : "; make sure that the content is available, or raise --wait-timeout"));
             }
             if (ready || checkedNanos - reportNanos >= 0) {

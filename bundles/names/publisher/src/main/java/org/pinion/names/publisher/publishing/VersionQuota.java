@@ -25,12 +25,11 @@ import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
-/** Checks new versions against their owners' quotas on bytes. Any thread; may block on the disk. */
+/** Tells how much of their owners' quotas on bytes new versions may use, and how much they need. Any thread; may block on the disk. */
 public final class VersionQuota {
     /** A direct pin that has become recursive keeps the size of its one block for less than this time. */
     private static final Duration SIZE_DELAY = Duration.ofSeconds(5);
@@ -39,7 +38,6 @@ public final class VersionQuota {
     private final Part<PinSizes> sizes;
     private final Part<Pinset> pinset;
     private final Part<IpfsConnector> ipfs;
-    private final Executors executors;
 
     /**
      * A user's quota as it applies to a new version.
@@ -47,9 +45,13 @@ public final class VersionQuota {
      * @param usedBytes the usage without the versions that the new one releases
      */
     public record Budget(String user, long usedBytes, long allowedBytes) {
+        boolean fits(long bytes) {
+            return bytes <= allowedBytes - usedBytes;
+        }
+
         /** Throws {@link QuotaExceededException} unless content of at least that size fits. */
         public void check(long bytes) {
-            if (bytes > allowedBytes - usedBytes) {
+            if (!fits(bytes)) {
                 throw new QuotaExceededException(
                         "the quota of " + user + " is exceeded: " + usedBytes + " of " + allowedBytes
                                 + " allowed bytes are used, and the version needs at least " + bytes
@@ -62,12 +64,11 @@ public final class VersionQuota {
     }
 
     /** Looks its services up when they are needed. */
-    public VersionQuota(Parts parts, Executors executors) {
+    public VersionQuota(Parts parts) {
         quotas = parts.of(ByteQuotas.class);
         sizes = parts.of(PinSizes.class);
         pinset = parts.of(Pinset.class);
         ipfs = parts.of(IpfsConnector.class);
-        this.executors = executors;
     }
 
     /** The budget for a new version of a name; empty if it has no owner, or the owner's bytes are not limited. */
@@ -85,50 +86,25 @@ public final class VersionQuota {
         });
     }
 
-    /** Begins to check an attempt whose content is not pinned for it yet. Fails if not even one byte is free. */
-    Check begin(VersionHistory history, PublishAttempt attempt) {
-        budgetFor(history, attempt).ifPresent(budget -> budget.check(1));
-        boolean isDirect = pinset.get()
-                .get(attempt.cid())
-                .filter(pin -> pin.maxDepth() == 0)
-                .isPresent();
-        return new Check(attempt, executors.nanoTime() + (isDirect ? SIZE_DELAY.toNanos() : 0));
-    }
-
     /** Content that the name keeps already needs no quota, so a user who is over the quota can still roll back. */
-    private Optional<Budget> budgetFor(VersionHistory history, PublishAttempt attempt) {
+    Optional<Budget> budgetFor(VersionHistory history, PublishAttempt attempt) {
         return history.kept().contains(attempt.cid())
                 ? Optional.empty()
                 : budget(history, attempt.owner(), attempt.policy());
     }
 
-    /** The check of one attempt. */
-    final class Check {
-        private final PublishAttempt attempt;
-        private final long sizeValidFromNanos;
-
-        private Check(PublishAttempt attempt, long sizeValidFromNanos) {
-            this.attempt = attempt;
-            this.sizeValidFromNanos = sizeValidFromNanos;
-        }
-
-        /**
-         * Whether the version fits; false while its size is unknown.
-         *
-         * @throws QuotaExceededException if its size, or what this peer has fetched of it, is too large
-         */
-        boolean passes(VersionHistory history) {
-            Budget budget = budgetFor(history, attempt).orElse(null);
-            if (budget == null) {
-                return true;
-            }
-            OptionalLong size = sizes.get().size(attempt.cid());
-            budget.check(size.orElseGet(() -> fetchedBytes(attempt.cid())));
-            return size.isPresent() && executors.nanoTime() - sizeValidFromNanos >= 0;
-        }
+    /** The size of content, if a holder has reported it to this peer. */
+    OptionalLong size(Cid cid) {
+        return sizes.get().size(cid);
     }
 
-    private long fetchedBytes(Cid cid) {
+    /** What this peer has fetched of content that is not complete. */
+    long fetchedBytes(Cid cid) {
         return ipfs.now() instanceof PinMeter meter ? meter.fetchedBytes().getOrDefault(cid, 0L) : 0;
+    }
+
+    /** For how long {@link #size} may be too small once the content is pinned recursively. Ask before pinning it. */
+    Duration sizeDelay(Cid cid) {
+        return pinset.get().get(cid).filter(pin -> pin.maxDepth() == 0).isPresent() ? SIZE_DELAY : Duration.ZERO;
     }
 }

@@ -80,6 +80,12 @@ public final class NameStore {
         return List.copyOf(histories.values());
     }
 
+    /** Like {@link #all}, but with the records of other peers whose notifications are still queued. Reads the whole table. */
+    public synchronized List<VersionHistory> readAll() {
+        reload();
+        return all();
+    }
+
     /** Reads all names again. */
     public synchronized void reload() {
         Set<String> names = new HashSet<>(histories.keySet());

@@ -27,6 +27,7 @@ import org.pinion.maintenance.common.Documents;
  * @param origin the sequence of the version that a rollback restored; otherwise its own
  * @param author the user or peer that published it
  * @param owner the user against whose quota it counts; empty for none
+ * @param reservedBytes what its attempt had reserved of that quota; 0 if it needed no reservation
  * @param records the signed IPNS records by IPNS name; empty for a follow
  */
 public record NameVersion(
@@ -37,6 +38,7 @@ public record NameVersion(
         Instant time,
         String author,
         String owner,
+        long reservedBytes,
         VersionPolicy policy,
         SourceSequences source,
         Map<String, byte[]> records) {
@@ -55,17 +57,17 @@ public record NameVersion(
     public NameVersion withRecords(Map<String, byte[]> signed) {
         Map<String, byte[]> all = new HashMap<>(records);
         all.putAll(signed);
-        return new NameVersion(id, cid, sequence, origin, time, author, owner, policy, source, all);
+        return new NameVersion(id, cid, sequence, origin, time, author, owner, reservedBytes, policy, source, all);
     }
 
     /** This version as later records of the followed name confirm it. */
     public NameVersion withSource(SourceSequences later) {
-        return new NameVersion(id, cid, sequence, origin, time, author, owner, policy, later, records);
+        return new NameVersion(id, cid, sequence, origin, time, author, owner, reservedBytes, policy, later, records);
     }
 
     /** This version under the changed policy of its follow. */
     public NameVersion withPolicy(VersionPolicy changed) {
-        return new NameVersion(id, cid, sequence, origin, time, author, owner, changed, source, records);
+        return new NameVersion(id, cid, sequence, origin, time, author, owner, reservedBytes, changed, source, records);
     }
 
     static NameVersion read(String id, Map<?, ?> row) {
@@ -77,6 +79,7 @@ public record NameVersion(
                 RowFields.time(row, "time"),
                 Documents.text(row, "author"),
                 Documents.textOrEmpty(row, "owner"),
+                Documents.numberOrZero(row, "reserved"),
                 VersionPolicy.read(row),
                 SourceSequences.read(row),
                 RowFields.map(row, "records", Documents::bytes));
@@ -86,6 +89,7 @@ public record NameVersion(
         Map<String, Object> row = policy.newRow();
         row.putAll(Map.of("cid", cid.toString(), "sequence", sequence, "origin", origin, "time", time.toEpochMilli()));
         row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "records", records));
+        row.put("reserved", reservedBytes);
         return row;
     }
 }

@@ -25,6 +25,7 @@ import org.pinion.maintenance.common.Documents;
  *
  * @param deadline when it is given up, or when it failed
  * @param owner the user against whose quota the version will count; empty for none
+ * @param reservedBytes what it has reserved of that quota just before the switch; otherwise 0
  * @param failure why it was given up; empty while it runs, and if its peer could not report that
  */
 public record PublishAttempt(
@@ -34,6 +35,7 @@ public record PublishAttempt(
         Instant deadline,
         String author,
         String owner,
+        long reservedBytes,
         VersionPolicy policy,
         SourceSequences source,
         String failure) {
@@ -47,12 +49,17 @@ public record PublishAttempt(
     /** A new attempt with a random ID and without an owner. */
     public static PublishAttempt start(
             Cid cid, Instant now, Instant deadline, String author, VersionPolicy policy, SourceSequences source) {
-        return new PublishAttempt(UUID.randomUUID().toString(), cid, now, deadline, author, "", policy, source, "");
+        return new PublishAttempt(UUID.randomUUID().toString(), cid, now, deadline, author, "", 0, policy, source, "");
     }
 
     /** This attempt with an owner. */
     public PublishAttempt ownedBy(String user) {
-        return new PublishAttempt(id, cid, started, deadline, author, user, policy, source, failure);
+        return new PublishAttempt(id, cid, started, deadline, author, user, reservedBytes, policy, source, failure);
+    }
+
+    /** This attempt with a reservation of its owner's quota; 0 withdraws it. */
+    public PublishAttempt reserving(long bytes) {
+        return new PublishAttempt(id, cid, started, deadline, author, owner, bytes, policy, source, failure);
     }
 
     /** Until when its pin is needed. */
@@ -67,12 +74,12 @@ public record PublishAttempt(
 
     /** This attempt, given up. */
     public PublishAttempt failed(String reason, Instant now) {
-        return new PublishAttempt(id, cid, started, now, author, owner, policy, source, reason);
+        return new PublishAttempt(id, cid, started, now, author, owner, 0, policy, source, reason);
     }
 
     /** The unsigned version that this attempt becomes. */
     public NameVersion succeeded(long sequence, long origin, Instant now) {
-        return new NameVersion(id, cid, sequence, origin, now, author, owner, policy, source, Map.of());
+        return new NameVersion(id, cid, sequence, origin, now, author, owner, reservedBytes, policy, source, Map.of());
     }
 
     static PublishAttempt read(String id, Map<?, ?> row) {
@@ -83,6 +90,7 @@ public record PublishAttempt(
                 RowFields.time(row, "deadline"),
                 Documents.text(row, "author"),
                 Documents.textOrEmpty(row, "owner"),
+                Documents.numberOrZero(row, "reserved"),
                 VersionPolicy.read(row),
                 SourceSequences.read(row),
                 Documents.text(row, "failure"));
@@ -93,6 +101,7 @@ public record PublishAttempt(
         row.putAll(
                 Map.of("cid", cid.toString(), "started", started.toEpochMilli(), "deadline", deadline.toEpochMilli()));
         row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "failure", failure));
+        row.put("reserved", reservedBytes);
         return row;
     }
 }

@@ -1,0 +1,145 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher.publishing;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import org.pinion.names.publisher.store.NameVersion;
+import org.pinion.names.publisher.store.PublishAttempt;
+import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.spi.access.QuotaExceededException;
+import org.pinion.spi.exec.Executors;
+
+/**
+ * Decides whether one attempt fits into its owner's quota. For one thread; blocks.
+ *
+ * <p>An attempt writes a reservation of its size, and then reads those of its owner's other attempts. Under Raft, at least one of
+ * two concurrent attempts therefore sees the other. If they do not fit together, the younger one withdraws its reservation, and
+ * both wait. A reservation of another attempt never causes a refusal, because that attempt may still fail.
+ */
+final class QuotaCheck {
+    private static final Comparator<PublishAttempt> OLDEST_FIRST =
+            Comparator.comparing(PublishAttempt::started).thenComparing(PublishAttempt::id);
+    private static final String UNKNOWN_SIZE = "no holder has reported its size, which the quota needs";
+
+    private final VersionQuota quota;
+    private final NamePublisher publisher;
+    private final Executors executors;
+    private final String name;
+    private final long sizeValidFromNanos;
+    private PublishAttempt attempt;
+    private String obstacle = UNKNOWN_SIZE;
+
+    /** Call it before the content is pinned. Throws {@link QuotaExceededException} if not even one byte is free. */
+    QuotaCheck(VersionQuota quota, NamePublisher publisher, Executors executors, String name, PublishAttempt attempt) {
+        this.quota = quota;
+        this.publisher = publisher;
+        this.executors = executors;
+        this.name = name;
+        this.attempt = attempt;
+        quota.budgetFor(publisher.history(name), attempt).ifPresent(budget -> budget.check(1));
+        sizeValidFromNanos =
+                executors.nanoTime() + quota.sizeDelay(attempt.cid()).toNanos();
+    }
+
+    /**
+     * Whether the name may switch now.
+     *
+     * @param hasEnoughCopies without them nothing is reserved, so that slow content does not delay its owner's other publishes
+     * @throws QuotaExceededException if the size, or what this peer has fetched of the content, is too large
+     */
+    boolean allowsSwitch(boolean hasEnoughCopies) {
+        VersionQuota.Budget budget =
+                quota.budgetFor(publisher.history(name), attempt).orElse(null);
+        if (budget == null) {
+            return hasEnoughCopies;
+        }
+        OptionalLong size = quota.size(attempt.cid());
+        budget.check(size.orElseGet(() -> quota.fetchedBytes(attempt.cid())));
+        if (!hasEnoughCopies || size.isEmpty() || executors.nanoTime() - sizeValidFromNanos < 0) {
+            reserve(0);
+            return false;
+        }
+        obstacle = "another publish of " + attempt.owner() + " has reserved the quota that it needs";
+        return reserveBesideOthers(size.getAsLong());
+    }
+
+    /** The attempt with its reservation. */
+    PublishAttempt attempt() {
+        return attempt;
+    }
+
+    /** Why content with enough copies has not been allowed to switch. */
+    String obstacle() {
+        return obstacle;
+    }
+
+    private boolean reserveBesideOthers(long bytes) {
+        while (true) {
+            // The reservations are read before the usage, so a version that switches in between counts twice instead of
+            // not at all.
+            List<VersionHistory> histories = publisher.readAllHistories();
+            List<PublishAttempt> others = otherReservations(histories);
+            long needed = bytes
+                    + others.stream().mapToLong(PublishAttempt::reservedBytes).sum()
+                    + unmeasuredBytes(histories);
+            boolean fits = fits(needed);
+            if (!fits && others.stream().anyMatch(other -> OLDEST_FIRST.compare(other, attempt) < 0)) {
+                reserve(0);
+                return false;
+            }
+            if (attempt.reservedBytes() == bytes) {
+                return fits;
+            }
+            reserve(bytes);
+        }
+    }
+
+    /** False also if the name has switched meanwhile, because the budget may then count a released version twice. */
+    private boolean fits(long bytes) {
+        VersionHistory history = publisher.history(name);
+        return quota.budgetFor(history, attempt)
+                        .map(budget -> budget.fits(bytes))
+                        .orElse(true)
+                && history.kept().equals(publisher.history(name).kept());
+    }
+
+    private void reserve(long bytes) {
+        if (attempt.reservedBytes() != bytes) {
+            attempt = attempt.reserving(bytes);
+            publisher.update(name, attempt);
+        }
+    }
+
+    private List<PublishAttempt> otherReservations(List<VersionHistory> histories) {
+        Instant now = executors.clock().instant();
+        return histories.stream()
+                .flatMap(history -> history.running(now).stream())
+                .filter(other -> other.owner().equals(attempt.owner()) && other.reservedBytes() > 0)
+                .filter(other -> !other.id().equals(attempt.id()))
+                .toList();
+    }
+
+    /** A version from another peer can arrive before its size, and until then the usage leaves it out. */
+    private long unmeasuredBytes(List<VersionHistory> histories) {
+        return histories.stream()
+                .flatMap(history -> history.keptVersions().stream())
+                .filter(version -> version.owner().equals(attempt.owner())
+                        && quota.size(version.cid()).isEmpty())
+                .mapToLong(NameVersion::reservedBytes)
+                .sum();
+    }
+}
