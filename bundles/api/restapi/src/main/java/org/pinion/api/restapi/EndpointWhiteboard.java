@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -33,6 +34,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Parts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,26 +99,24 @@ public final class EndpointWhiteboard {
     }
 
     /**
-     * Getting a service may activate it, so no lock is held; a concurrent change repeats the work instead. The services come from
-     * the bundle context, because Felix's {@code ServiceObjects.ungetService} can throw when two threads release one service at once.
+     * Getting a service may activate it, so no lock is held; a concurrent change repeats the work instead. The services are
+     * parts, because Felix's {@code ServiceObjects.ungetService} can throw when two threads release one service at once.
      */
     private void reserveSharedRoutes() {
         long seen;
         do {
             seen = apiChanges.get();
             List<HttpApi> all = new ArrayList<>();
-            List<ServiceReference<HttpApi>> inUse = new ArrayList<>();
-            try {
+            try (Parts parts = new Parts(context)) {
                 for (ServiceReference<HttpApi> reference : apis) {
-                    HttpApi api = context.getService(reference);
+                    String filter =
+                            "(" + Constants.SERVICE_ID + "=" + reference.getProperty(Constants.SERVICE_ID) + ")";
+                    HttpApi api = parts.of(HttpApi.class, filter).now();
                     if (api != null) {
                         all.add(api);
-                        inUse.add(reference);
                     }
                 }
                 endpoints.reserve(sharedRoutes(all));
-            } finally {
-                inUse.forEach(context::ungetService);
             }
         } while (seen != apiChanges.get());
     }
