@@ -19,8 +19,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -263,8 +261,7 @@ class RaftFaultsTest {
             peers.start();
             TestPeer full = peers.leader(peers.all().get(0));
             TestPeer other = peers.besides(full);
-            Path filler = disks.get(peers.all().indexOf(full)).folder().resolve("filler");
-            fill(filler);
+            Path filler = disks.get(peers.all().indexOf(full)).fill();
             Set<String> acknowledged = new HashSet<>();
             Await.until(
                     "the others go on",
@@ -292,16 +289,6 @@ class RaftFaultsTest {
                     full::log);
         } finally {
             disks.forEach(SmallDisk::close);
-        }
-    }
-
-    private static void fill(Path file) throws IOException {
-        try (OutputStream out = Files.newOutputStream(file)) {
-            while (true) {
-                out.write(new byte[4096]);
-            }
-        } catch (IOException full) {
-            assertThat(Files.size(file)).isGreaterThan(1 << 20);
         }
     }
 

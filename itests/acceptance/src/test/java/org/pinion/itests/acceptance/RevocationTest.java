@@ -14,11 +14,15 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,10 +30,11 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Tokens and their revocation on three real peers: connected, across a partition, and after the import of an old backup. */
+/** Tokens and their revocation on three real peers: connected, across a partition, with a full disk, and after the import of an old backup. */
 @Extended
 class RevocationTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -97,6 +102,57 @@ class RevocationTest {
                 assertRevoked(ci, a);
                 assertRevoked(laptop, a);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    void aPeerThatCannotStoreARevocationStillRefusesTheToken(String consensus) throws Exception {
+        Optional<SmallDisk> mounted = SmallDisk.mount(Files.createDirectory(folder.resolve("disk")), 120);
+        assumeTrue(mounted.isPresent());
+        boolean raft = consensus.equals("raft");
+        try (SmallDisk disk = mounted.get();
+                RaftPeers peers = raft
+                        ? RaftPeers.of(3, folder, RaftPeers::impatient)
+                        : new RaftPeers(TestCluster.of(2, folder, json -> {}).peers())) {
+            TestPeer healthy = peers.all().get(0);
+            TestPeer full = peers.all().get(1);
+            full.changeConfiguration(json -> json.putObject("datastore")
+                    .putObject("rocksdb")
+                    .put("folder", disk.folder().toString()));
+            peers.start();
+            TokenClient admin = firstAdministrator(healthy);
+            admin.require(healthy, "POST", "/users/alice");
+            TokenClient ci = admin.create(healthy, "admin", "add", "ci");
+            TokenClient laptop = admin.create(healthy, "alice", "own", "laptop");
+            ci.awaitAnswer(full, "token ci", LIMIT);
+            laptop.awaitAnswer(full, "token laptop", LIMIT);
+            Path filler = disk.fill();
+            // The datastore looks at its disk once per mebibyte that is written.
+            byte[] content = new byte[4 << 20];
+            new Random(1).nextBytes(content);
+            Path file = Files.write(folder.resolve("file"), content);
+            assertThat(full.ctl("--token", admin.token(), "add", "--local", file.toString())
+                            .out())
+                    .contains("disk full");
+
+            admin.require(healthy, "DELETE", "/tokens/ci");
+            admin.require(healthy, "DELETE", "/users/alice");
+
+            assertRevoked(ci, full);
+            assertRevoked(laptop, full);
+            assertThat(admin.require(full, "GET", "/users"))
+                    .as("the records of the full peer")
+                    .contains("alice");
+            Files.delete(filler);
+            Await.until(
+                    "the removal of the user is stored",
+                    LIMIT,
+                    () -> {
+                        String users = admin.require(full, "GET", "/users");
+                        return users.contains("alice") ? users : "";
+                    },
+                    full::log);
         }
     }
 

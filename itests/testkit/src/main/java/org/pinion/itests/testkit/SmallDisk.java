@@ -14,6 +14,7 @@
 package org.pinion.itests.testkit;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,6 +77,22 @@ public final class SmallDisk implements AutoCloseable {
     /** Bytes that are free. */
     public long free() {
         return folder.toFile().getUsableSpace();
+    }
+
+    /** Takes all free space with one file, and returns that file. */
+    public Path fill() throws IOException {
+        Path file = folder.resolve("filler");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            byte[] page = new byte[4096];
+            while (true) {
+                out.write(page);
+            }
+        } catch (IOException e) {
+            if (free() > 1 << 20) {
+                throw e;
+            }
+            return file;
+        }
     }
 
     @Override

@@ -71,13 +71,16 @@ final class TokenEndpoints {
             .field("hint", ApiSchema.STRING.describedAs("The next steps, for a person"));
 
     private final UserStore store;
+    private final RevocationNotices notices;
     private final LastUses lastUses;
     private final BooleanSupplier inUse;
     private final Lockout lockout;
     private final InstantSource clock;
 
-    TokenEndpoints(UserStore store, LastUses lastUses, BooleanSupplier inUse, InstantSource clock) {
+    TokenEndpoints(
+            UserStore store, RevocationNotices notices, LastUses lastUses, BooleanSupplier inUse, InstantSource clock) {
         this.store = store;
+        this.notices = notices;
         this.lastUses = lastUses;
         this.inUse = inUse;
         this.lockout = new Lockout(store, clock);
@@ -260,10 +263,13 @@ final class TokenEndpoints {
         }
         String what = "token " + token.name() + " of " + token.account().user();
         if (store.isRevoked(token)) {
+            notices.send(UserStore.revocationKey(token));
             return CompletableFuture.completedFuture(Map.of("message", what + " was already revoked"));
         }
         lockout.check(call, token::equals);
-        return store.revoke(token, clock.instant()).thenApply(done -> Map.of("message", what + " was revoked"));
+        return store.revoke(token, clock.instant())
+                .thenRun(() -> notices.send(UserStore.revocationKey(token)))
+                .thenApply(done -> Map.of("message", what + " was revoked"));
     }
 
     /** Of several tokens with one name, an active one comes before an expired one, and that before a revoked one. */

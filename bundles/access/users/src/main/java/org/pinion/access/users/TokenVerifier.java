@@ -34,6 +34,7 @@ final class TokenVerifier {
     private static final int MAX_CACHED = 20_000;
 
     private final UserStore store;
+    private final RevocationNotices notices;
     private final LastUses lastUses;
     private final InstantSource clock;
 
@@ -56,8 +57,9 @@ final class TokenVerifier {
         }
     }
 
-    TokenVerifier(UserStore store, LastUses lastUses, InstantSource clock) {
+    TokenVerifier(UserStore store, RevocationNotices notices, LastUses lastUses, InstantSource clock) {
         this.store = store;
+        this.notices = notices;
         this.lastUses = lastUses;
         this.clock = clock;
     }
@@ -115,7 +117,7 @@ final class TokenVerifier {
         }
         known = new Verified(
                 token,
-                store.isRevoked(token),
+                notices.isRevoked(token) || store.isRevoked(token),
                 lastUses.of(id).orElse(Instant.EPOCH).plus(USE_PRECISION));
         if (current.size() >= MAX_CACHED) {
             current.clear();

@@ -45,11 +45,13 @@ final class UserEndpoints {
             .named("User");
 
     private final UserStore store;
+    private final RevocationNotices notices;
     private final Lockout lockout;
     private final InstantSource clock;
 
-    UserEndpoints(UserStore store, InstantSource clock) {
+    UserEndpoints(UserStore store, RevocationNotices notices, InstantSource clock) {
         this.store = store;
+        this.notices = notices;
         this.lockout = new Lockout(store, clock);
         this.clock = clock;
     }
@@ -137,6 +139,7 @@ final class UserEndpoints {
         lockout.check(call, token -> token.account().equals(account));
         String user = account.user();
         return store.remove(account, clock.instant())
+                .thenRun(() -> notices.send(UserStore.revocationKey(account)))
                 .thenApply(done -> Map.of(
                         "message",
                         "user " + user + " was removed, and their tokens are revoked",

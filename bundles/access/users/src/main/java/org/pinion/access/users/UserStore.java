@@ -55,6 +55,14 @@ final class UserStore {
         this.records = records;
     }
 
+    static String revocationKey(Token token) {
+        return "token/" + token.id();
+    }
+
+    static String revocationKey(Account account) {
+        return "user/" + account.key();
+    }
+
     /** The account that a name has now, or would get if it were added. */
     Account currentAccount(String user) {
         Account account = new Account(user, 0);
@@ -81,7 +89,7 @@ final class UserStore {
     }
 
     boolean isRemoved(Account account) {
-        return records.get().get(REVOCATIONS, "user/" + account.key()).isPresent();
+        return records.get().get(REVOCATIONS, revocationKey(account)).isPresent();
     }
 
     /** The accounts of one user, or of all if the name is empty, in the order of the names. Removed ones are included. */
@@ -101,7 +109,7 @@ final class UserStore {
 
     /** One write also revokes all tokens of the account, including those that this peer has not received yet. */
     CompletionStage<Void> remove(Account account, Instant now) {
-        return putTime(REVOCATIONS, "user/" + account.key(), now);
+        return putTime(REVOCATIONS, revocationKey(account), now);
     }
 
     boolean hasTokens() {
@@ -130,7 +138,7 @@ final class UserStore {
     }
 
     boolean isRevoked(Token token) {
-        return records.get().get(REVOCATIONS, "token/" + token.id()).isPresent() || isRemoved(token.account());
+        return records.get().get(REVOCATIONS, revocationKey(token)).isPresent() || isRemoved(token.account());
     }
 
     boolean isActive(Token token, Instant now) {
@@ -142,7 +150,7 @@ final class UserStore {
     }
 
     CompletionStage<Void> revoke(Token token, Instant now) {
-        return putTime(REVOCATIONS, "token/" + token.id(), now);
+        return putTime(REVOCATIONS, revocationKey(token), now);
     }
 
     Optional<Instant> lastUse(String tokenId) {

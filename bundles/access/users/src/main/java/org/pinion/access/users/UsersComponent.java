@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -33,6 +34,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
 
@@ -49,6 +51,8 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     private final Lane lane;
     private final UserStore store;
     private final LastUses lastUses;
+    private final RevocationNotices notices;
+    private final ServiceRegistration<QueryHandler> noticeHandler;
     private final TokenVerifier verifier;
     private final FirstToken firstToken;
 
@@ -61,7 +65,8 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
         lane = executors.lane("access.users", MAX_TASKS);
         store = new UserStore(records);
         lastUses = new LastUses(store, lane);
-        verifier = new TokenVerifier(store, lastUses, clock);
+        notices = new RevocationNotices(parts, this::invalidateTokens);
+        verifier = new TokenVerifier(store, notices, lastUses, clock);
         firstToken = new FirstToken(parts.of(ApiAuthentication.class), store, lane);
         Runnable reread = () -> {
             verifier.invalidate();
@@ -69,6 +74,11 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
         };
         records.listen(reread);
         reread.run();
+        noticeHandler = context.registerService(QueryHandler.class, notices, null);
+    }
+
+    private void invalidateTokens() {
+        verifier.invalidate();
     }
 
     @Override
@@ -113,14 +123,15 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
 
     @Override
     public List<Endpoint> endpoints() {
-        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, clock).endpoints());
-        all.addAll(new TokenEndpoints(store, lastUses, this::isInUse, clock).endpoints());
+        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, notices, clock).endpoints());
+        all.addAll(new TokenEndpoints(store, notices, lastUses, this::isInUse, clock).endpoints());
         return all;
     }
 
     /** Last uses that are still unwritten are dropped. */
     @Deactivate
     public void close() {
+        noticeHandler.unregister();
         parts.close();
         lane.close();
     }
