@@ -26,6 +26,7 @@ import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
@@ -43,6 +44,7 @@ final class Quotas implements ByteQuotas {
 
     private final Part<ClusterRecords> records;
     private final Part<VersionOwners> versions;
+    private final Part<VersionReservations> reservations;
     private final RequestRows rows;
     private final RequestIndexer indexer;
     private final SharedPins pins;
@@ -53,6 +55,7 @@ final class Quotas implements ByteQuotas {
     Quotas(Parts parts, RequestRows rows, RequestIndexer indexer, SharedPins pins) {
         records = parts.of(ClusterRecords.class);
         versions = parts.of(VersionOwners.class);
+        reservations = parts.of(VersionReservations.class);
         this.rows = rows;
         this.indexer = indexer;
         this.pins = pins;
@@ -99,7 +102,7 @@ final class Quotas implements ByteQuotas {
 
     /** Adds the bytes that count without being requests. */
     Usage withOtherBytes(String user, Usage usage) {
-        return usage.plus(new Usage(uploading.getOrDefault(user, 0L) + publishedBytes(user), 0, 0, 0));
+        return usage.plus(Usage.ofBytes(uploading.getOrDefault(user, 0L) + publishedBytes(user)));
     }
 
     /** The sizes of the kept versions of names that a user has published. */
@@ -107,6 +110,12 @@ final class Quotas implements ByteQuotas {
         return keptVersions().getOrDefault(user, List.of()).stream()
                 .mapToLong(cid -> Math.max(0, pins.size(cid)))
                 .sum();
+    }
+
+    /** What a user's publishes have reserved; 0 if the bytes are not limited. Ask for it before the usage. */
+    long reservedBytes(String user, Quota quota) {
+        VersionReservations current = quota.bytes() == Quota.UNLIMITED ? null : reservations.now();
+        return current == null ? 0 : current.reservedBytes(user);
     }
 
     private Map<String, List<Cid>> keptVersions() {
@@ -155,7 +164,9 @@ final class Quotas implements ByteQuotas {
     /** Checks that a request that is indexed fits beside its user's other requests. */
     void checkIndexed(Request request) {
         Usage own = Usage.of(request);
-        of(request.user()).check(request.user(), usage(request.user()).minus(own), own);
+        Quota quota = of(request.user());
+        Usage reserved = Usage.ofBytes(reservedBytes(request.user(), quota));
+        quota.check(request.user(), usage(request.user()).plus(reserved).minus(own), own);
     }
 
     /** Counts bytes of an upload in progress, or with a negative number stops counting them; returns the sum for the user. */

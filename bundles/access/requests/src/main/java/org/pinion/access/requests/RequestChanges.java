@@ -339,7 +339,9 @@ final class RequestChanges {
             records.put(request);
             return;
         }
-        Usage before = quotas.withOtherBytes(request.user(), indexer.usageBefore(request, () -> records.put(request)));
+        Usage earlier = indexer.usageBefore(request, () -> records.put(request));
+        Usage reserved = Usage.ofBytes(quotas.reservedBytes(request.user(), quota));
+        Usage before = quotas.withOtherBytes(request.user(), earlier.plus(reserved));
         // The usage includes requests that are about to be refused too, which the message should not show.
         quota.check(request.user(), quota.cap(before), change(request, credited));
     }

@@ -93,7 +93,11 @@ final class SizeChecks {
         // One peer decides for a user, so that two requests do not both get the last free bytes.
         if (size >= 0 && !mayBeOutdated(request.cid(), size) && turns.isDue(request.user(), request.key())) {
             String refusal = refusal(request.user(), 0, size);
-            update(refusal.isEmpty() ? request.withSize(size) : request.refused(refusal));
+            if (!refusal.isEmpty()) {
+                refuse(request, refusal);
+            } else if (fitsBesideReservations(request.user(), size, 0)) {
+                accept(request, size);
+            }
         }
     }
 
@@ -125,15 +129,15 @@ final class SizeChecks {
             if (refusal.isEmpty()) {
                 accepted.merge(request.user(), bytes, Long::sum);
             } else {
-                update(request.refused(refusal));
+                refuse(request, refusal);
             }
         });
     }
 
     /** Why the bytes do not fit, or empty. Replaced requests do not count, because they end when their successors are complete. */
-    private String refusal(String user, long otherFetches, long bytes) {
+    private String refusal(String user, long otherBytes, long bytes) {
         services.indexer().applyPending();
-        long used = services.rows().usage(user).bytes() + services.quotas().publishedBytes(user) + otherFetches;
+        long used = services.rows().usage(user).bytes() + services.quotas().publishedBytes(user) + otherBytes;
         try {
             services.quotas().of(user).checkBytes(user, used, bytes, true);
             return "";
@@ -142,13 +146,40 @@ final class SizeChecks {
         }
     }
 
-    private void update(Request decided) {
-        services.pins().locked(decided.cid(), () -> {
-            boolean isUndecided = services.records().of(decided.cid(), decided.user()).stream()
-                    .anyMatch(request -> request.version() == decided.version() && request.size() == Request.UNCHECKED);
+    /**
+     * A reservation makes a request wait instead of refusing it, because its publish may still fail.
+     *
+     * @param countedBytes how many of the bytes the usage includes already
+     */
+    private boolean fitsBesideReservations(String user, long bytes, long countedBytes) {
+        long reserved = services.quotas().reservedBytes(user, services.quotas().of(user));
+        return refusal(user, reserved - countedBytes, bytes).isEmpty();
+    }
+
+    /**
+     * Checks again after the write, as adds and publishes do. Under Raft, the later of two concurrent writes therefore sees the
+     * earlier one. If the size no longer fits, the request becomes undecided again.
+     */
+    private void accept(Request request, long size) {
+        ifUndecided(request, () -> {
+            services.records().put(request.withSize(size));
+            if (!fitsBesideReservations(request.user(), size, size)) {
+                services.records().put(request);
+            }
+        });
+    }
+
+    private void refuse(Request request, String reason) {
+        ifUndecided(request, () -> services.records().put(request.refused(reason)));
+    }
+
+    private void ifUndecided(Request request, Runnable write) {
+        services.pins().locked(request.cid(), () -> {
+            boolean isUndecided = services.records().of(request.cid(), request.user()).stream()
+                    .anyMatch(stored -> stored.version() == request.version() && stored.size() == Request.UNCHECKED);
             if (isUndecided) {
-                services.records().put(decided);
-                services.pins().reconcile(decided.cid(), false);
+                write.run();
+                services.pins().reconcile(request.cid(), false);
             }
             return isUndecided;
         });

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 record Usage(long bytes, long replacedBytes, long pins, long unfinished) {
     static final Usage NONE = new Usage(0, 0, 0, 0);
 
+    static Usage ofBytes(long bytes) {
+        return new Usage(bytes, 0, 0, 0);
+    }
+
     static Usage of(Request request) {
         long bytes = Math.max(0, request.size());
         return request.isVisible() ? new Usage(bytes, 0, 1, request.isUnfinished() ? 1 : 0) : new Usage(0, bytes, 0, 0);

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.access.ByteQuotas;
@@ -37,6 +38,7 @@ import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.records.RecordListener;
 
 class QuotasTest {
@@ -112,6 +114,40 @@ class QuotasTest {
         ByteQuotas quotas = a.services.part(ByteQuotas.class).get();
         assertThat(quotas.allowance("alice")).contains(new ByteQuotas.Allowance(1_000, 1_000));
         assertThat(quotas.allowance("bob")).isEmpty();
+    }
+
+    @Test
+    void anAddIsRefusedIfAPublishReservesTheBytesJustBeforeItsRequestIsWritten() {
+        a.setQuota("alice", 1_000, ANY, ANY);
+        a.beforeRecordWrite = () -> a.services.put(VersionReservations.class, user -> 700);
+
+        assertThatThrownBy(() -> add(ALICE, 1, 4, () -> {})).hasMessageContaining("700 of 1000 allowed bytes are used");
+        assertThat(a.has(1)).isFalse();
+    }
+
+    @Test
+    void aPinWaitsForAPublishThatReservesTheBytesWhileItsSizeIsWritten() {
+        AtomicLong reserved = new AtomicLong();
+        a.setQuota("alice", 1_000, ANY, ANY);
+        now(a.as(ALICE).pin(pin(1)));
+        cluster.settle();
+        for (SimulatedCluster.Peer peer : List.of(a, b)) {
+            peer.services.put(VersionReservations.class, user -> reserved.get());
+            peer.beforeRecordWrite = () -> reserved.set(700);
+        }
+
+        cluster.sizes.put(cid(1), 400L);
+        cluster.settle();
+
+        assertThat(reserved).hasValue(700);
+        assertThat(b.usage("alice")).isEqualTo(new Usage(0, 0, 1, 1));
+        assertThat(b.has(1)).isTrue();
+
+        List.of(a, b).forEach(peer -> peer.beforeRecordWrite = () -> {});
+        reserved.set(0);
+        cluster.settle();
+
+        assertThat(b.usage("alice")).isEqualTo(new Usage(400, 0, 1, 0));
     }
 
     @Test

@@ -18,8 +18,6 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -42,6 +40,7 @@ import org.pinion.names.publisher.keys.SealingSecrets;
 import org.pinion.names.publisher.pins.VersionPins;
 import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.publishing.Republisher;
+import org.pinion.names.publisher.publishing.ReservedBytes;
 import org.pinion.names.publisher.settings.NameSettings;
 import org.pinion.names.publisher.store.NameLookup;
 import org.pinion.names.publisher.store.NameStore;
@@ -59,6 +58,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerQueries;
@@ -86,7 +86,7 @@ public final class NamesComponent {
     private final NameFollower follower;
     private final NameUpkeep upkeep;
     private final Lane loader;
-    private final Set<String> changedNames = ConcurrentHashMap.newKeySet();
+    private final InstantSource clock;
     private final List<ServiceRegistration<?>> registrations = new CopyOnWriteArrayList<>();
     private volatile NameSettings settings;
     private volatile boolean isLoaded;
@@ -105,7 +105,7 @@ public final class NamesComponent {
         parts = new Parts(context);
         records = parts.of(ClusterRecords.class);
         loader = executors.lane("names.records", 16);
-        InstantSource clock = executors.clock();
+        clock = executors.clock();
         PeerId self = peerSecrets.peerId();
         lookup = new NameLookup(clock);
         store = new NameStore(records, this::storeChanged);
@@ -158,21 +158,24 @@ public final class NamesComponent {
     }
 
     private void recordChanged(String table, String key) {
-        if (table.equals(NameStore.TABLE) && changedNames.add(NameStore.nameOf(key))) {
+        if (table.equals(NameStore.TABLE) && store.markChanged(key)) {
             loader.executeAlways(this::loadChanged);
         }
     }
 
     private void loadChanged() {
-        List<String> names = List.copyOf(changedNames);
-        names.forEach(changedNames::remove);
-        if (!names.isEmpty()) {
-            load(isLoaded ? () -> store.reload(names) : store::reload);
+        if (isLoaded) {
+            load(store::reloadChanged);
+        } else {
+            loadAll();
         }
     }
 
     private void loadAll() {
-        load(store::reload);
+        load(() -> {
+            store.reloadChanged();
+            store.reload();
+        });
     }
 
     /** The lookups are offered only after the first load, so that callers can tell "not yet" from "no such name". */
@@ -191,6 +194,7 @@ public final class NamesComponent {
             isLoaded = true;
             register(PinClaims.class, lookup);
             register(VersionOwners.class, lookup);
+            register(VersionReservations.class, new ReservedBytes(store, parts, clock));
             register(LocalNames.class, lookup);
             register(ClusterNames.class, lookup);
         }

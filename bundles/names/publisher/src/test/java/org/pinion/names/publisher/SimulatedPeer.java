@@ -69,6 +69,7 @@ import org.pinion.spi.names.IpnsRouting;
 import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
@@ -272,6 +273,10 @@ final class SimulatedPeer {
     /** The versions that count against a user's quota. */
     List<Cid> ownedBy(String user) {
         return all(VersionOwners.class).get(0).keptByUser().getOrDefault(user, List.of());
+    }
+
+    long reservedBy(String user) {
+        return all(VersionReservations.class).get(0).reservedBytes(user);
     }
 
     private void provideNetwork() {

@@ -19,7 +19,9 @@ import static org.pinion.names.publisher.SimulatedCluster.cid;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -136,6 +138,21 @@ class VersionQuotaTest {
         assertThatThrownBy(() -> secondPeerOfTheUser().publish("two", "name=docs", "wait-timeout=3s"))
                 .hasMessageContaining("has reserved the quota");
         assertThat(operator.ownedBy("ci")).containsExactly(cid("one"));
+    }
+
+    @Test
+    void otherPeersSeeAReservationAtOnceAndUntilTheyKnowTheSizeOfTheVersion() {
+        List<Long> seen = new ArrayList<>();
+        try (Cursor<?> blog = user.begin("one")) {
+            cluster.afterNextWrite = () -> seen.add(operator.reservedBy("ci"));
+            blog.next();
+        }
+        seen.add(operator.reservedBy("ci"));
+        cluster.sizes.remove(cid("one"));
+        seen.add(operator.reservedBy("ci"));
+
+        assertThat(seen).containsExactly(40L, 0L, 40L);
+        assertThat(operator.reservedBy("alice")).isZero();
     }
 
     private SimulatedPeer secondPeerOfTheUser() {

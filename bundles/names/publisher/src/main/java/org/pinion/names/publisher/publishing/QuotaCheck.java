@@ -13,11 +13,9 @@
  */
 package org.pinion.names.publisher.publishing;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
-import org.pinion.names.publisher.store.NameVersion;
 import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.spi.access.QuotaExceededException;
@@ -95,7 +93,7 @@ final class QuotaCheck {
             List<PublishAttempt> others = otherReservations(histories);
             long needed = bytes
                     + others.stream().mapToLong(PublishAttempt::reservedBytes).sum()
-                    + unmeasuredBytes(histories);
+                    + ReservedBytes.unmeasured(histories, attempt.owner(), quota::size);
             boolean fits = fits(needed);
             if (!fits && others.stream().anyMatch(other -> OLDEST_FIRST.compare(other, attempt) < 0)) {
                 reserve(0);
@@ -125,21 +123,9 @@ final class QuotaCheck {
     }
 
     private List<PublishAttempt> otherReservations(List<VersionHistory> histories) {
-        Instant now = executors.clock().instant();
-        return histories.stream()
-                .flatMap(history -> history.running(now).stream())
-                .filter(other -> other.owner().equals(attempt.owner()) && other.reservedBytes() > 0)
+        return ReservedBytes.attempts(
+                        histories, attempt.owner(), executors.clock().instant())
                 .filter(other -> !other.id().equals(attempt.id()))
                 .toList();
-    }
-
-    /** A version from another peer can arrive before its size, and until then the usage leaves it out. */
-    private long unmeasuredBytes(List<VersionHistory> histories) {
-        return histories.stream()
-                .flatMap(history -> history.keptVersions().stream())
-                .filter(version -> version.owner().equals(attempt.owner())
-                        && quota.size(version.cid()).isEmpty())
-                .mapToLong(NameVersion::reservedBytes)
-                .sum();
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.pinion.ipld.dag.DagCbor;
@@ -57,6 +58,7 @@ public final class NameStore {
     private final Part<ClusterRecords> records;
     private final Consumer<Collection<VersionHistory>> onChange;
     private final Map<String, VersionHistory> histories = new ConcurrentSkipListMap<>();
+    private final Set<String> changedNames = ConcurrentHashMap.newKeySet();
 
     /** {@code onChange} gets all histories after each change, and must not block. */
     public NameStore(Part<ClusterRecords> records, Consumer<Collection<VersionHistory>> onChange) {
@@ -64,8 +66,7 @@ public final class NameStore {
         this.onChange = onChange;
     }
 
-    /** The name to which a record belongs. */
-    public static String nameOf(String recordKey) {
+    private static String nameOf(String recordKey) {
         return recordKey.split(" ", 2)[0];
     }
 
@@ -86,6 +87,26 @@ public final class NameStore {
         return all();
     }
 
+    /** Notes that a record has changed, and returns whether its name was up to date until now. Never blocks. */
+    public boolean markChanged(String recordKey) {
+        return changedNames.add(nameOf(recordKey));
+    }
+
+    /** Reads the names again that were marked as changed. If that fails, they stay marked. */
+    public synchronized void reloadChanged() {
+        List<String> names = List.copyOf(changedNames);
+        if (names.isEmpty()) {
+            return;
+        }
+        names.forEach(changedNames::remove);
+        try {
+            reload(names);
+        } catch (RuntimeException e) {
+            changedNames.addAll(names);
+            throw e;
+        }
+    }
+
     /** Reads all names again. */
     public synchronized void reload() {
         Set<String> names = new HashSet<>(histories.keySet());
@@ -97,8 +118,7 @@ public final class NameStore {
         reload(names);
     }
 
-    /** Reads some names again. */
-    public synchronized void reload(Collection<String> names) {
+    private synchronized void reload(Collection<String> names) {
         for (String name : names) {
             VersionHistory history = read(name);
             if (history.isEmpty()) {
