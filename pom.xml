@@ -135,10 +135,10 @@
     <pinion.url>https://pinion.invalid</pinion.url>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Most test runs end before the optimising compiler pays for its CPU time. -->
-    <pinion.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</pinion.test.jvm>
+    <pinion.test.jvm>"@${maven.multiModuleProjectDirectory}/etc/build/test-jvm.options"</pinion.test.jvm>
+    <!-- JVMs for the modules whose tests start peers. While one test waits for its peers, another can use the processors. -->
+    <pinion.test.forks>3</pinion.test.forks>
     <pinion.test.reporting>junit.platform.reporting.open.xml.enabled = false</pinion.test.reporting>
-    <pinion.errorprone>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsGetClass:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finalize:ERROR</pinion.errorprone>
 
     <acme4j.version>3.5.1</acme4j.version>
     <archunit.version>1.5.0</archunit.version>
@@ -146,6 +146,7 @@
     <bnd.version>7.3.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
+    <bytebuddy.version>1.18.17</bytebuddy.version>
     <cyclonedx.version>11.0.1</cyclonedx.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -794,6 +795,11 @@
         <version>${assertj.version}</version>
       </dependency>
       <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>${bytebuddy.version}</version>
+      </dependency>
+      <dependency>
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
@@ -854,11 +860,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
@@ -886,6 +887,7 @@
           <version>3.14.1</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-path</arg>
               <arg>-Werror</arg>
@@ -893,51 +895,6 @@
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>${pinion.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>${errorprone.version}</version>
-                  </path>
-                  <path>
-                    <groupId>com.uber.nullaway</groupId>
-                    <artifactId>nullaway</artifactId>
-                    <version>${nullaway.version}</version>
-                  </path>
-                </annotationProcessorPaths>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <proc>none</proc>
-                <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <!-- Set by the profile lint-tests. -->
-                  <arg>${pinion.test.lint}</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>${errorprone.version}</version>
-                  </path>
-                </annotationProcessorPaths>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -1007,12 +964,14 @@
     </pluginManagement>
 
     <plugins>
+      <!-- ./pinion check calls the enforcer and the formatter. -->
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>
         <executions>
           <execution>
             <id>rules</id>
+            <phase>none</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -1061,15 +1020,6 @@
             <enabled>true</enabled>
           </upToDateChecking>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
@@ -1089,6 +1039,8 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
 -noimportjava: true
 -noextraheaders: true
 -reproducible: true
+# A peer reads thousands of classes when it starts, and inflating them took a twelfth of its CPU time.
+-compression: STORE
 -removeheaders: Private-Package,Bundle-Developers,Bundle-DocURL,Bundle-SCM
 -fixupmessages: "The default package '.' is not permitted*";is:=ignore
               ]]></bnd>
@@ -1100,67 +1052,41 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
   </build>
 
   <profiles>
-    <!--
-      Error Prone for the test sources that etc/build/lint-exempt.txt does not list. Loading it takes most of a second,
-      so a module without such sources gets an argument without effect in its place.
-    -->
+    <!-- Builds the main sources alone. Unlike skipped goals, unbound ones load no plugin and download no test library. -->
     <profile>
-      <id>lint-tests</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/test/java</exists>
-        </file>
-      </activation>
+      <id>main-only</id>
       <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>select-linted-tests</id>
-                <phase>process-test-sources</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <property name="lint.module" location="${project.basedir}" relative="true" basedir="${maven.multiModuleProjectDirectory}" />
-                    <pathconvert property="lint.sources" pathsep="|" dirsep="/" setonempty="false">
-                      <fileset dir="${maven.multiModuleProjectDirectory}" excludesfile="${maven.multiModuleProjectDirectory}/etc/build/lint-exempt.txt">
-                        <include name="${lint.module}/src/test/java/**/*.java" />
-                      </fileset>
-                      <regexpmapper from=".*/(src/test/java/.*)" to="\1" handledirsep="true" />
-                    </pathconvert>
-                    <condition property="lint.argument" value="${pinion.errorprone} -XepExcludedPaths:(?!.*/(${lint.sources})).*" else="-proc:none">
-                      <isset property="lint.sources" />
-                    </condition>
-                    <echo file="${project.build.directory}/lint.properties" message="pinion.test.lint=${lint.argument}" />
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
-            <executions>
-              <execution>
-                <id>read-lint-argument</id>
-                <phase>process-test-resources</phase>
-                <goals>
-                  <goal>read-project-properties</goal>
-                </goals>
-                <configuration>
-                  <override>false</override>
-                  <files>
-                    <file>${project.build.directory}/lint.properties</file>
-                  </files>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testResources</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <!--
@@ -1187,36 +1113,6 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
           <scope>test</scope>
         </dependency>
       </dependencies>
-    </profile>
-    <!-- Quick loops while writing: the compiler's own warnings only. -->
-    <profile>
-      <id>fast</id>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <pinion.test.lint>-proc:none</pinion.test.lint>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>default-compile</id>
-                  <configuration combine.self="override">
-                    <proc>none</proc>
-                    <compilerArgs>
-                      <arg>-Xlint:all,-processing,-path</arg>
-                      <arg>-Werror</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <!-- With -Ppublish: the jars that a registry wants beside the classes. -->
     <profile>

@@ -14,7 +14,6 @@
   <name>Pinion :: features</name>
 
   <properties>
-    <skipTests>false</skipTests>
     <pinion.about.phase>none</pinion.about.phase>
   </properties>
 
@@ -427,14 +426,14 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Every feature resolves alone, with nothing but the framework beside it. -->
+      <!-- Every feature resolves alone, with nothing but the framework beside it. ./pinion check calls this. -->
       <plugin>
         <groupId>org.apache.karaf.tooling</groupId>
         <artifactId>karaf-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>verify</id>
-            <phase>package</phase>
+            <phase>none</phase>
             <goals>
               <goal>verify</goal>
             </goals>
@@ -451,7 +450,6 @@
               </framework>
               <javase>17</javase>
               <fail>end</fail>
-              <skip>${skipTests}</skip>
             </configuration>
           </execution>
         </executions>

@@ -32,11 +32,6 @@
       <fileset dir="${programs}" includes="**/*.jar" />
     </copy>
 
-    <!-- Only our own jars: those of others stay as they were published, so that their hashes can be checked. -->
-    <java sourcefile="src/main/build/StoredJars.java" fork="true" failonerror="true">
-      <arg value="${dist}/system/org/pinion" />
-    </java>
-
     <copy todir="${dist}/bin">
       <fileset dir="src/main/bin" includes="ipfs-cluster-*" />
     </copy>
@@ -54,6 +49,7 @@
       <fileset dir="${project.build.directory}/spdx/licenses" />
     </copy>
     <java sourcefile="src/main/build/LicenseFiles.java" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1" />
       <arg value="${dist}" />
     </java>
 
@@ -91,5 +87,8 @@
     </checksum>
     <echo file="${dist}/lib/programs/stamp">${stamp}
 </echo>
+
+    <!-- Where etc/build/build.sh looks for the installed bundles. -->
+    <echo file="../target/stamps/repository" message="${project.version} ${settings.localRepository}${line.separator}" />
   </target>
 </project>

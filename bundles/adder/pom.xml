@@ -12,11 +12,6 @@
   <artifactId>org.pinion.adder</artifactId>
   <name>Pinion :: adder</name>
 
-  <properties>
-    <!-- Its tests hash hundreds of megabytes, which needs the optimizing compiler. -->
-    <pinion.test.jvm>-XX:+UseSerialGC</pinion.test.jvm>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.pinion</groupId>

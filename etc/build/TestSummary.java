@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -35,20 +37,23 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * Prints how many tests passed, failed, were flaky and were skipped, with the reason for each skip, and exits with 1 unless the
- * run was green. It runs straight from this file, so that it works after a build that failed.
+ * Prints the time of each stage and the slowest classes, and how many tests passed, failed, were flaky and were skipped, with the
+ * reason for each skip. It exits with 1 unless the run was green. It runs straight from this file, so that it works
+ * after a build that failed.
  *
  * <p>Arguments: the folder that test-stages.sh fills and, optionally, a file of allowed reasons; any other skip then fails the run.
  * For each stage the folder has {@code STAGE.log} with Maven's output, {@code STAGE.exit} with Maven's exit status or the reason
- * why it did not run, and JUnit's reports in the Open Test Reporting format below {@code STAGE/MODULE/}.
+ * why it did not run, and JUnit's reports in the Open Test Reporting format below {@code STAGE/MODULE/}. Each line of
+ * {@code times.txt} has the seconds and the name of a step or stage.
  */
 final class TestSummary {
     private static final Pattern MODULE_NOT_BUILT = Pattern.compile("\\[INFO] (.+?) \\.* ?(FAILURE|SKIPPED)( \\[.*)?");
     private static final Pattern CLASS_RAN = Pattern.compile("\\[\\w+] Tests run: [1-9].* -- in ([\\w.]+).*");
     private static final Pattern MODULE_HAD_FAILURES = Pattern.compile("\\[ERROR] Tests run: (?!.* -- in ).*");
-    private static final Pattern CLASS_IN_ID = Pattern.compile("\\[class(?:-template)?:([\\w.]+)");
+    private static final Pattern CLASS_IN_ID = Pattern.compile("\\[class(?:-template)?:([\\w.$]+)");
     private static final int MAX_LINE = 200;
     private static final int MAX_NAMES = 3;
+    private static final int SLOWEST_CLASSES = 20;
 
     private enum Status {
         SUCCESSFUL,
@@ -64,6 +69,9 @@ final class TestSummary {
         String reason = "";
         boolean isTest;
         boolean isClass;
+        boolean isOutermostClass;
+        Instant started = Instant.EPOCH;
+        Duration duration = Duration.ZERO;
     }
 
     private final List<Node> nodes = new ArrayList<>();
@@ -84,6 +92,7 @@ final class TestSummary {
         for (Path log : logs) {
             summary.readStage(folder, log.getFileName().toString().replaceFirst("\\.log$", ""));
         }
+        summary.printTimes(folder.resolve("times.txt"));
         System.exit(summary.print(allowed) ? 0 : 1);
     }
 
@@ -108,7 +117,7 @@ final class TestSummary {
     /** Notes the modules that did not run, and whatever Maven saw that the reports lack. */
     private void readLog(Path log, List<Node> reported) throws IOException {
         Set<String> classes = new HashSet<>();
-        reported.forEach(node -> classes.add(node.testClass));
+        reported.forEach(node -> classes.add(node.testClass.split("\\$", 2)[0]));
         boolean hasFailures = reported.stream().anyMatch(node -> node.results.contains(Status.FAILED));
         List<String> notRun = new ArrayList<>();
         for (String colored : lines(log)) {
@@ -151,6 +160,7 @@ final class TestSummary {
             throws XMLStreamException {
         String event = "";
         String name = "";
+        Instant started = Instant.EPOCH;
         Node node = new Node();
         while (xml.hasNext()) {
             if (xml.next() != XMLStreamConstants.START_ELEMENT) {
@@ -159,6 +169,7 @@ final class TestSummary {
             switch (xml.getLocalName()) {
                 case "started" -> {
                     event = xml.getAttributeValue(null, "id");
+                    started = time(xml);
                     Node parent = running.get(xml.getAttributeValue(null, "parentId"));
                     boolean isTop = parent == null || parent.testClass.isEmpty();
                     name = (isTop ? "" : parent.name + " > ") + xml.getAttributeValue(null, "name");
@@ -170,10 +181,15 @@ final class TestSummary {
                     node.name = name;
                     node.testClass = testClass.find() ? testClass.group(1) : "";
                     node.isClass = id.matches(".*\\[(nested-)?class(-template)?:[^]]*]");
+                    node.isOutermostClass = node.isClass && id.indexOf('/') == id.lastIndexOf('/');
+                    node.started = started;
                     running.put(event, node);
                 }
                 case "type" -> node.isTest = xml.getElementText().contains("TEST");
-                case "finished" -> node = running.remove(xml.getAttributeValue(null, "id"));
+                case "finished" -> {
+                    node = running.remove(xml.getAttributeValue(null, "id"));
+                    node.duration = node.duration.plus(Duration.between(node.started, time(xml)));
+                }
                 case "result" ->
                     node.results.add(
                             switch (xml.getAttributeValue(null, "status")) {
@@ -185,6 +201,31 @@ final class TestSummary {
                 default -> {}
             }
         }
+    }
+
+    private static Instant time(XMLStreamReader event) {
+        return Instant.parse(event.getAttributeValue(null, "time"));
+    }
+
+    private void printTimes(Path steps) throws IOException {
+        if (Files.exists(steps)) {
+            System.out.println("\nTime of each stage; some run side by side");
+            lines(steps).stream().map(line -> line.split(" ", 2)).forEach(step -> printTime(Long.parseLong(step[0]), step[1]));
+        }
+        // A class with both tests and properties has a node in each engine.
+        Map<String, Duration> classes = new TreeMap<>();
+        nodes.stream()
+                .filter(node -> node.isOutermostClass)
+                .forEach(node -> classes.merge(node.testClass, node.duration, Duration::plus));
+        System.out.println("\nSlowest classes");
+        classes.entrySet().stream()
+                .sorted(Map.Entry.<String, Duration>comparingByValue().reversed())
+                .limit(SLOWEST_CLASSES)
+                .forEach(entry -> printTime(entry.getValue().toSeconds(), entry.getKey()));
+    }
+
+    private static void printTime(long seconds, String name) {
+        System.out.printf("%6s s  %s%n", seconds, name);
     }
 
     /** The message of a stack trace, on one line. */

@@ -12,12 +12,16 @@
 # limitations under the License.
 
 # `./pinion demo`: three peers on this machine, with nothing but the distribution's own commands.
-# Arguments: the distribution, the project's folder, then those of the user.
+# Arguments: the project's folder, then those of the user.
 set -euo pipefail
-service=$1/bin/ipfs-cluster-service
-ctl=$1/bin/ipfs-cluster-ctl
-root=$2
-shift 2
+root=$1
+shift
+# shellcheck source=etc/build/steps.sh
+. "$root/etc/build/steps.sh"
+# shellcheck source=etc/build/build.sh
+. "$root/etc/build/build.sh"
+service=$dist/bin/ipfs-cluster-service
+ctl=$dist/bin/ipfs-cluster-ctl
 
 dir=$root/target/demo
 port=9094
@@ -44,7 +48,14 @@ for path in "${paths[@]}"; do
     [ -e "$path" ] || { echo "demo: no such file or folder: $path" >&2 && exit 1; }
 done
 
-say() { printf '\n== %s\n' "$*"; }
+[[ $consensus =~ ^(crdt|raft)$ ]] || { echo "demo: --consensus is $consensus, not crdt or raft" >&2 && exit 1; }
+[[ $port =~ ^[1-9][0-9]*$ && $port -le 65000 ]] || { echo "demo: --port is $port, not a number up to 65000" >&2 && exit 1; }
+
+say() {
+    printf '\n== %s\n' "$*"
+    began=$SECONDS
+}
+took() { echo "$*: $((SECONDS - began)) s"; }
 in_use() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
 # Six ports a peer: REST API, cluster, IPFS swarm, IPFS RPC, IPFS proxy, pinning service; behind them one for each gateway.
@@ -114,52 +125,65 @@ stop_peers() {
     pids=()
 }
 
-# wait_for SECONDS TEXT COMMAND...: until the command succeeds; fails when a peer ends before.
+# give_up TEXT PEER: ends the demo with the peer's errors, or with the end of its log if it has logged none.
+give_up() {
+    local log=$dir/peer$2/daemon.log
+    echo "demo: $1; from $log:" >&2
+    { grep -E $'\tERROR\t|^error' "$log" || cat "$log"; } | tail -n 20 >&2
+    exit 1
+}
+
+# wait_for TEXT PEER COMMAND...: until the command succeeds. A peer that cannot start exits, so the limit can be far above what
+# a busy machine needs.
 wait_for() {
-    local end=$((SECONDS + $1)) text=$2
+    local text=$1 peer=$2 start=$SECONDS report=$((SECONDS + 20)) limit=900 i
     shift 2
     until "$@" 2>/dev/null; do
         for i in "${!pids[@]}"; do
-            kill -0 "${pids[$i]}" 2>/dev/null || {
-                echo "demo: peer$i ended; the last lines of $dir/peer$i/daemon.log:" >&2
-                tail -n 20 "$dir/peer$i/daemon.log" >&2
-                exit 1
-            }
+            kill -0 "${pids[$i]}" 2>/dev/null || give_up "peer$i has exited" "$i"
         done
-        [ $SECONDS -lt $end ] || {
-            echo "demo: $text: not within the time; see $dir/peer*/daemon.log" >&2
-            exit 1
-        }
+        [ $((SECONDS - start)) -lt $limit ] || give_up "waited $limit s for $text" "$peer"
+        if [ $SECONDS -ge $report ]; then
+            echo "waiting for $text; the last log line of peer$peer: $(tail -n 1 "$dir/peer$peer/daemon.log" | cut -f 4-)"
+            report=$((SECONDS + 20))
+        fi
         sleep 0.3
     done
 }
 
-answers() { peer_ctl "$1" id >/dev/null; }
-has_names() { peer_ctl 0 name ls >/dev/null; }
+is_ready() { grep -q 'IPFS Cluster is READY' "$dir/peer$1/daemon.log"; }
 sees_all() { [ "$(peer_ctl "$1" peers ls | grep -c 'Sees 2 other peers')" -eq 3 ]; }
 pinned_on_all() { [ "$(peer_ctl 2 status "$1" | grep -c ': PINNED')" -eq 3 ]; }
+
+say "building"
+(cd "$root" && build_distribution && build_class_archives)
 
 if [ -e "$dir/peer2/demo.port" ]; then
     say "three peers, again, in $dir"
 else
     say "making three peers in $dir"
     make_peers
+    took "configured"
 fi
 
+say "starting"
 trap stop_peers EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM HUP
 # Own process groups: ctrl-C reaches this script alone, which then stops the peers in order.
 set -m
 for i in 0 1 2; do
-    "$service" --config "$dir/peer$i" daemon >"$dir/peer$i/daemon.log" 2>&1 </dev/null &
+    : >"$dir/peer$i/daemon.log"
+    "$service" --config "$dir/peer$i" daemon >>"$dir/peer$i/daemon.log" 2>&1 </dev/null &
     pids+=($!)
 done
 set +m
 for i in 0 1 2; do
-    wait_for 90 "peer$i answers" answers "$i"
+    wait_for "peer$i to become ready" "$i" is_ready "$i"
+    took "peer$i is ready"
 done
-wait_for 60 "the peers see each other" sees_all 0
+wait_for "the peers to see each other" 0 sees_all 0
+took "the peers see each other"
 
 before=$(peer_ctl 0 pin ls | wc -l)
 [ "$before" -eq 0 ] || say "pins found from before: $before"
@@ -168,10 +192,10 @@ cids=()
 for path in "${paths[@]}"; do
     say "adding $path to peer0"
     cids+=("$(peer_ctl 0 add -r --name "$(basename "$path")" --quieter "$path" | tail -n 1)")
-    echo "${cids[${#cids[@]} - 1]}"
-done
-for cid in "${cids[@]}"; do
-    wait_for 120 "$cid pinned on all three peers" pinned_on_all "$cid"
+    cid=${cids[${#cids[@]} - 1]}
+    echo "$cid"
+    wait_for "$cid to be pinned on all three peers" 2 pinned_on_all "$cid"
+    took "pinned on 3 of 3"
 done
 
 say "peers ls"
@@ -184,9 +208,9 @@ for cid in "${cids[@]}"; do
 done
 
 say "publishing ${paths[0]} as the name demo"
-wait_for 60 "peer0 publishes names" has_names
 name=$(peer_ctl 0 publish --quiet --ttl 10s --name demo "${cids[0]}")
 echo "$name"
+took "published"
 gateway=$(($(<"$dir/peer0/demo.port") + 18))
 link="http://${name#/ipns/}.ipns.localhost:$gateway/"
 [ -z "$once" ] || { echo "open:  $link" && exit 0; }

@@ -11,13 +11,13 @@
 # limitations under the License.
 
 # shellcheck shell=bash
-# Sourced by ./pinion and .ci/run, with $root and pipefail set: runs Maven in stages and sums up their tests.
+# Sourced by ./pinion and .ci/run, after steps.sh, with pipefail set: runs Maven in stages and sums up their tests.
 # shellcheck disable=SC2154
 reports=$root/target/test-reports
 
-# Reports of an earlier run must not count.
+# Reports of an earlier run must not count. .ci/run keeps those of its earlier commands, for one summary.
 forget_stages() {
-    rm -rf "$reports"
+    [ -n "${PINION_KEEP_REPORTS:-}" ] || rm -rf "$reports"
 }
 
 # run_stage NAME COMMAND...: COMMAND ends in a call of Maven, whose exit status is recorded and returned.
@@ -27,20 +27,16 @@ run_stage() {
     mkdir -p "$reports"
     (cd "$root" && "$@" -Dpinion.reports="$reports/$name") 2>&1 | tee "$reports/$name.log" || status=$?
     echo "$status" >"$reports/$name.exit"
+    record_time "tests: $name" $((SECONDS - start))
     echo "stage $name took $((SECONDS - start)) s"
     return "$status"
 }
 
-# stage_succeeded NAME
-stage_succeeded() {
-    grep -qsx 0 "$reports/$1.exit"
-}
-
-# fail_stage NAME REASON: records a stage that cannot run.
+# fail_stage NAME REASON: records a stage that cannot run, or a step without tests that failed.
 fail_stage() {
     mkdir -p "$reports"
     : >"$reports/$1.log"
-    echo "did not run: $2" >"$reports/$1.exit"
+    echo "$2" >"$reports/$1.exit"
 }
 
 # summarize_stages [FILE]: fails unless all stages were green; with FILE also for a skip that FILE does not allow.

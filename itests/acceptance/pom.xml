@@ -14,8 +14,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- While one test waits for its peers, another can use the processors. -->
-    <forkCount>2</forkCount>
+    <forkCount>${pinion.test.forks}</forkCount>
   </properties>
 
   <dependencies>

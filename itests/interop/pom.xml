@@ -14,6 +14,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <forkCount>${pinion.test.forks}</forkCount>
   </properties>
 
   <dependencies>

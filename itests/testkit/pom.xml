@@ -106,4 +106,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Maven needs this POM to read those of the bundles, whose tests depend on it. The distribution needs none of its classes. -->
+    <profile>
+      <id>without-testkit</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <bnd.skip>true</bnd.skip>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

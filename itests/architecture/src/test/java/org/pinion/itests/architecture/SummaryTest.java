@@ -147,6 +147,31 @@ class SummaryTest {
     }
 
     @Test
+    void stagesAreListedWithTheirTimesAndClassesSlowestFirst() throws IOException {
+        stage("0", "", Skips.class);
+        try (Stream<Path> files = Files.walk(reports)) {
+            Path report = files.filter(file -> file.toString().endsWith(".xml"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.writeString(
+                    report,
+                    Files.readString(report)
+                            .replaceAll("(<e:started [^>]*time=\")[^\"]*", "$12026-01-01T00:00:00Z")
+                            .replaceAll("(<e:finished [^>]*time=\")[^\"]*", "$12026-01-01T01:00:00Z"));
+        }
+        stage("0", "", AbortedAsAWhole.class);
+        Files.writeString(reports.resolve("times.txt"), "75 compiling 3 bundles\n4 tests: unit\n");
+
+        assertThat(summary().expectSuccess())
+                .containsSubsequence(
+                        "75 s  compiling 3 bundles",
+                        "4 s  tests: unit",
+                        "Slowest classes",
+                        "3600 s  " + Skips.class.getName(),
+                        " s  " + AbortedAsAWhole.class.getName());
+    }
+
+    @Test
     void aRunWithoutTestsIsNotGreen() throws IOException {
         assertThat(red()).contains("no stage ran");
         stage("0", "");

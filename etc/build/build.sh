@@ -1,0 +1,155 @@
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+
+# shellcheck shell=bash disable=SC2154
+# Sourced after steps.sh, with $root as the working folder: builds what has changed. Maven takes half a minute to find that nothing
+# has, so each product has a stamp in target/stamps with the time at which its last successful build began.
+dist=$root/karaf-assembly/target/pinion
+stamps=$root/target/stamps
+jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
+
+maven() {
+    command -v mvn >/dev/null || { echo "Maven is missing: install Maven 3.8.7 or newer" >&2 && return 1; }
+    mvn -B "$@"
+}
+
+# modules [PREFIX]: the folders of the modules, one on each line.
+modules() {
+    sed -n "s,.*<module>\(${1:-}.*\)</module>.*,\1,p" pom.xml
+}
+
+comma_separated() {
+    paste -s -d , -
+}
+
+# changed_since STAMP PATH...: a file that was deleted shows as a change of its folder.
+changed_since() {
+    local stamp=$stamps/$1
+    shift
+    [ ! -e "$stamp" ] || [ -n "$(find "$@" -newer "$stamp" -print -quit 2>/dev/null)" ]
+}
+
+# stamped STAMP COMMAND...
+stamped() {
+    local stamp=$stamps/$1
+    shift
+    mkdir -p "$stamps" && touch "$stamp.begun" && "$@" && mv "$stamp.begun" "$stamp"
+}
+
+# is_installed MODULE: whether Maven's local repository has this checkout's jar, which another checkout can replace.
+is_installed() {
+    local artifact=${1#bundles/} repository version
+    artifact=org.pinion.${artifact//\//.}
+    { read -r version repository <"$stamps/repository"; } 2>/dev/null &&
+        cmp -s "$1/target/$artifact-$version.jar" "$repository/org/pinion/$artifact/$version/$artifact-$version.jar"
+}
+
+# The folders of the packages that some bundles export.
+exported_packages() {
+    { grep -rl --include=package-info.java --exclude-dir=target '^@Export' "$@" || true; } | sed 's,/package-info.java,,' | sort
+}
+
+# A checksum of all that bundles can compile against: signatures, constants and the versions of packages.
+exported_api() {
+    local package classes=() versions=()
+    for package in $(exported_packages bundles | sed 's,src/main/java,target/classes,'); do
+        classes+=("$package"/*.class)
+        versions+=("$package/package-info.class")
+    done
+    { "${jdk}javap" -J-XX:TieredStopAtLevel=1 -protected -constants "${classes[@]}" && cat "${versions[@]}"; } | cksum
+}
+
+# compile_bundles MODULE...: from scratch, because Maven notices neither a deleted resource nor a dependency of an earlier run.
+compile_bundles() {
+    local module
+    for module; do
+        rm -rf "$module"/target/{classes,maven-status,*.jar}
+    done
+    step "compiling $# of $(modules bundles/ | grep -c .) bundles" \
+        maven -T2 -Pmain-only,without-testkit install -pl "$(printf '%s\n' . itests/testkit "$@" | comma_separated)"
+}
+
+# update_bundles MODULE...: compiles these, and all others if that changes the exported API.
+update_bundles() {
+    local api others
+    compile_bundles "$@" || return
+    [ -n "$(exported_packages "$@")" ] || return 0
+    api=$(exported_api) || return
+    others=$(modules bundles/ | grep -vFx "$(printf '%s\n' "$@")" || true)
+    if [ -n "$others" ] && ! grep -qsFx "$api" "$stamps/api"; then
+        rm -f "$stamps/api"
+        # shellcheck disable=SC2086 # folders of modules have no blanks
+        compile_bundles $others || return
+    fi
+    echo "$api" >"$stamps/api"
+}
+
+build_bundles() {
+    local module changed=() all=''
+    if changed_since bundles pom.xml LICENSE NOTICE bundles/{*,*/*}/{pom.xml,bnd.bnd}; then
+        all=1
+    fi
+    for module in $(modules bundles/); do
+        if [ -n "$all" ] || changed_since bundles "$module/src/main" || ! is_installed "$module"; then
+            changed+=("$module")
+        fi
+    done
+    [ ${#changed[@]} = 0 ] || stamped bundles update_bundles "${changed[@]}"
+}
+
+build_distribution() {
+    build_bundles || return
+    if [ ! -e "$dist/lib/programs/stamp" ] ||
+        changed_since distribution "$stamps/bundles" etc/karaf features/{pom.xml,src} karaf-assembly/{*.xml,src,programs/pom.xml}; then
+        rm -rf "$stamps/distribution" karaf-assembly/{,programs/}target
+        stamped distribution step "assembling the distribution" \
+            maven -Pmain-only -Dassembly.skipAssembly install -pl features,karaf-assembly/programs,karaf-assembly
+    fi
+}
+
+build_tarball() {
+    compgen -G "karaf-assembly/target/*.tar.gz" >/dev/null && ! changed_since tarball "$stamps/distribution" ||
+        stamped tarball step "packing the .tar.gz" maven -f karaf-assembly assembly:single@archive
+}
+
+# The programs make their class data archives in the background at first use, which would compete with the peers that start then.
+train_programs() {
+    PINION_WAIT_FOR_ARCHIVE=1 "$dist/bin/ipfs-cluster-ctl" --version &
+    PINION_WAIT_FOR_ARCHIVE=1 "$dist/bin/ipfs-cluster-service" version && wait $!
+}
+
+build_class_archives() {
+    step "preparing the class data archives" train_programs
+}
+
+# What tests need besides the bundles. All tests are compiled anew after a change of main sources, on which they may depend.
+build_test_support() {
+    local module
+    if changed_since support "$stamps/bundles" {archetype,itests/testkit,itests/bench,karaf-assembly/packages}/{pom.xml,src/main} archetype/parent/pom.xml ||
+        ! is_installed itests/testkit; then
+        for module in $(modules); do
+            rm -rf "$module/target/test-classes"
+        done
+        rm -rf "$stamps/support" {archetype,itests/testkit,itests/bench,karaf-assembly/packages}/target/classes
+        stamped support step "compiling the test kit and the archetype" \
+            maven -T2 -Pmain-only install -pl archetype/parent,archetype,itests/testkit,itests/bench,karaf-assembly/packages
+    fi
+}
+
+# What authors of components and clients compile against, with sources and Javadoc.
+build_sdk() {
+    local sdk=(bundles/{ipld/multiformats,spi,json,client,cli/catalogue} itests/testkit archetype/parent archetype)
+    if changed_since sdk pom.xml "${sdk[@]/%//pom.xml}" "${sdk[@]/%//src/main}"; then
+        stamped sdk step "installing the archetype, sources and Javadoc" \
+            maven -T2 -Pmain-only,publish install -pl "$(printf '%s\n' "${sdk[@]}" | comma_separated)"
+    fi
+}
