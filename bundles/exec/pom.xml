@@ -25,5 +25,10 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.itests.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

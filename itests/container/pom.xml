@@ -14,9 +14,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Its tests wait more than they work. -->
-    <forkCount>2</forkCount>
-    <reuseForks>false</reuseForks>
+    <forkCount>${pinion.test.forks}</forkCount>
   </properties>
 
   <dependencies>
@@ -78,6 +76,16 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cli.launcher</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The cluster service. It composes the packages of this bundle, each of which registers its own services, and decides the
  * order in which they start and stop. APIs may call the services before the peer is ready; {@code Health} has the service
- * property {@code pinion.ready=true} once consensus is ready and the IPFS node has responded.
+ * property {@code pinion.operational=true} once consensus is ready and the IPFS node has responded, and {@code pinion.ready=true}
+ * once all bundles and API listeners have started, too.
  */
 @Component(
         name = "org.pinion.cluster",
@@ -104,7 +105,7 @@ public final class ClusterService {
 
         services = new Registrations(context);
         placement.register(services);
-        membership.register(services, health::wasReady);
+        membership.register(services, health::wasOperational);
         pinning.register(services);
         services.add(PinStatuses.class, new StatusService(peer, pinning.shards()));
         heartbeat.register(services);

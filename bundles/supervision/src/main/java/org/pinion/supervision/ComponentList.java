@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.annotations.Activate;
@@ -41,6 +40,7 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.spi.cluster.Components;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.start.PendingStart;
 
 /**
  * Lists the components from what the framework knows: the component runtime, the services, Config Admin, bundles that did
@@ -171,20 +171,11 @@ public final class ComponentList implements Components {
         found.stream()
                 .filter(one -> one.type.equals(type) && one.best != null && rank(one.best) >= SATISFIED)
                 .forEach(one -> working.add(one.id()));
-        return references(ComponentTypes.contract(type)).stream()
+        return RegisteredServices.references(context, ComponentTypes.contract(type)).stream()
                 .filter(reference -> working.contains(ComponentTimes.component(reference)))
                 .max(Comparator.naturalOrder())
                 .map(ComponentTimes::component)
                 .map(Long.class::cast);
-    }
-
-    private List<ServiceReference<?>> references(String contract) {
-        try {
-            ServiceReference<?>[] references = context.getAllServiceReferences(contract, null);
-            return references == null ? List.of() : List.of(references);
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private Row row(
@@ -205,6 +196,12 @@ public final class ComponentList implements Components {
             state = State.SHADOWED;
             reason = shadowedBy(winner, all);
         }
+        for (PendingStart start : RegisteredServices.values(context, PendingStart.class)) {
+            if (start.component().equals(one.description.name)) {
+                state = start.failure().isPresent() ? State.FAILED : State.WAITING;
+                reason = ComponentReason.of(start);
+            }
+        }
         String deaf = one.type.equals("api") ? listenFailure(one.implementation) : "";
         if (!deaf.isEmpty()) {
             state = State.FAILED;
@@ -218,12 +215,9 @@ public final class ComponentList implements Components {
 
     /** Why an API does not listen where it should; empty if it does. */
     private String listenFailure(String api) {
-        for (ServiceReference<?> reference : references(HttpListening.class.getName())) {
-            if (context.getService(reference) instanceof HttpListening listening) {
-                context.ungetService(reference);
-                if (listening.api().equals(api) && listening.failure().isPresent()) {
-                    return ComponentReason.shortened(listening.failure().get());
-                }
+        for (HttpListening listening : RegisteredServices.values(context, HttpListening.class)) {
+            if (listening.api().equals(api) && listening.failure().isPresent()) {
+                return ComponentReason.shortened(listening.failure().get());
             }
         }
         return "";

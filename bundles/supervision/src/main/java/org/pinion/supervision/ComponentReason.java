@@ -13,6 +13,8 @@
  */
 package org.pinion.supervision;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
+import org.pinion.spi.start.PendingStart;
 
 /** Why a component is not active, in one line. Pure. */
 final class ComponentReason {
@@ -33,10 +36,27 @@ final class ComponentReason {
             case ComponentConfigurationDTO.ACTIVE -> "";
             case ComponentConfigurationDTO.SATISFIED -> "created on first use";
             case ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION -> noSection(configuration.description);
-            case ComponentConfigurationDTO.FAILED_ACTIVATION ->
-                "activation failed: " + shortened(cause(configuration.failure));
+            case ComponentConfigurationDTO.FAILED_ACTIVATION -> activationFailed(configuration.failure);
             default -> missing(configuration);
         };
+    }
+
+    /** The reason of a component whose background start has not succeeded. */
+    static String of(PendingStart start) {
+        return start.failure()
+                .map(failure -> activationFailed(trace(failure)))
+                .orElse("it is starting in the background");
+    }
+
+    private static String activationFailed(String trace) {
+        return "activation failed: " + shortened(cause(trace));
+    }
+
+    /** A failure in the form in which the component runtime reports it. */
+    static String trace(Throwable failure) {
+        StringWriter text = new StringWriter();
+        failure.printStackTrace(new PrintWriter(text));
+        return text.toString();
     }
 
     /** Nothing asks for a component. */

@@ -62,7 +62,10 @@ final class ComponentTypes {
                 return type;
             }
         }
-        return "";
+        // A component that starts in the background declares no services.
+        String named = ofPid(name);
+        boolean isImplementation = SINGLE.contains(named) && name.lastIndexOf('.') == (PREFIX + named).length();
+        return isImplementation && !services.iterator().hasNext() ? named : "";
     }
 
     /** The contract that stands for a type, or the empty text. */

@@ -40,6 +40,8 @@ final class DroppedFiles {
     /** Framework property that is there when our own launcher runs the peer. */
     private static final String DAEMON = "pinion.daemon";
 
+    private static final String NOT_INSTALLED = "it could not be installed: the log has the reason";
+
     private final BundleContext context;
 
     DroppedFiles(BundleContext context) {
@@ -56,6 +58,18 @@ final class DroppedFiles {
 
     /** Files that no bundle came of, by name: the watch of the folder passes them over. None where Karaf's own folder is watched and not the peer's. */
     List<Useless> find(Instant now) {
+        return notInstalled(file -> isSettled(file, now)).stream()
+                .map(file -> new Useless(file, reason(file)))
+                .toList();
+    }
+
+    /** The bundles in the folder that are not installed yet. */
+    List<Path> newBundles() {
+        return notInstalled(file ->
+                !file.getFileName().toString().startsWith(".") && reason(file).equals(NOT_INSTALLED));
+    }
+
+    private List<Path> notInstalled(DirectoryStream.Filter<Path> wanted) {
         String folder = context.getProperty(FOLDER);
         if (folder == null || context.getProperty(DAEMON) == null) {
             return List.of();
@@ -63,17 +77,14 @@ final class DroppedFiles {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of(folder, "deploy"))) {
             for (Path file : all) {
-                if (files.size() < MAX_FILES && isSettled(file, now) && !isInstalled(file)) {
+                if (files.size() < MAX_FILES && !isInstalled(file) && wanted.accept(file)) {
                     files.add(file);
                 }
             }
         } catch (IOException e) {
             return List.of(); // there is no such folder, or it goes
         }
-        return files.stream()
-                .sorted()
-                .map(file -> new Useless(file, reason(file)))
-                .toList();
+        return files.stream().sorted().toList();
     }
 
     /** Whether there are bundles: they start in their own time. */
@@ -97,10 +108,15 @@ final class DroppedFiles {
     }
 
     private boolean isInstalled(Path file) {
-        String name = "/" + file.getFileName();
-        return Stream.of(context.getBundles())
-                .map(Bundle::getLocation)
-                .anyMatch(location -> location.endsWith(name) || location.contains(name + "$"));
+        return Stream.of(context.getBundles()).anyMatch(bundle -> isFrom(file, bundle));
+    }
+
+    /** Whether a bundle was installed from a file of the folder. The location is a URL, in which the name may be escaped. */
+    static boolean isFrom(Path file, Bundle bundle) {
+        String url = file.toFile().toURI().toString();
+        String location = bundle.getLocation();
+        return Stream.of("/" + file.getFileName(), url.substring(url.lastIndexOf('/', url.length() - 2)))
+                .anyMatch(name -> location.endsWith(name) || location.contains(name + "$"));
     }
 
     private static String reason(Path file) {
@@ -114,9 +130,7 @@ final class DroppedFiles {
             Manifest manifest = jar.getManifest();
             boolean bundle =
                     manifest != null && manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) != null;
-            return bundle
-                    ? "it could not be installed: the log has the reason"
-                    : "it is a jar but not a bundle: its manifest has no Bundle-SymbolicName";
+            return bundle ? NOT_INSTALLED : "it is a jar but not a bundle: its manifest has no Bundle-SymbolicName";
         } catch (IOException e) {
             return "it is not a jar, or is incomplete (" + e.getMessage() + "): copy it again";
         }

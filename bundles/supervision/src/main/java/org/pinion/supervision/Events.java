@@ -13,6 +13,7 @@
  */
 package org.pinion.supervision;
 
+import java.time.Duration;
 import java.util.Collection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,17 @@ final class Events {
         LOG.info("waiting for: {}", String.join("; ", components));
     }
 
+    void stillStarting(Duration elapsed, Collection<String> pending) {
+        LOG.info("still starting after {} s: {}", elapsed.toSeconds(), String.join("; ", pending));
+    }
+
+    void notAwaited(Duration limit, Collection<String> pending) {
+        LOG.warn(
+                "the start continues after waiting {} s, although {}; see cluster:components in the shell",
+                limit.toSeconds(),
+                String.join("; ", pending));
+    }
+
     void failed(String doing, String reason) {
         LOG.error("error {}: {}", doing, reason);
     }
@@ -37,8 +49,8 @@ final class Events {
         LOG.warn("component {} failed to start; the peer continues without it: {}", component, reason);
     }
 
-    void ready() {
-        LOG.debug("the peer was ready");
+    void operational() {
+        LOG.debug("the peer is operational");
     }
 
     void stopping(String reason) {

@@ -31,11 +31,13 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.start.StartProgress;
 
 /**
  * Until the peer was ready once: ends the process when a component that service.json asks for is still being activated, or
  * still has no bundle that starts, when the time for that is over. Framework property {@value #LIMIT} is that time in
- * seconds; a datastore may have to repair itself for a while. In a Karaf that ran before, bundles that are missing are only
+ * seconds. It does not apply to a background start, such as that of a datastore.
+ * In a Karaf that ran before, bundles that are missing are only
  * named: somebody may install them later.
  */
 @Component(
@@ -53,6 +55,7 @@ public final class StartWatch {
 
     private final Sections sections;
     private final Supervisor supervisor;
+    private final StartProgress progress;
     private final ServiceComponentRuntime runtime;
     private final Executors executors;
     private final BrokenBundles broken;
@@ -67,10 +70,12 @@ public final class StartWatch {
             BundleContext context,
             @Reference ConfigurationAdmin admin,
             @Reference Supervisor supervisor,
+            @Reference StartProgress progress,
             @Reference ServiceComponentRuntime runtime,
             @Reference Executors executors) {
         sections = new Sections(admin);
         this.supervisor = supervisor;
+        this.progress = progress;
         this.runtime = runtime;
         this.executors = executors;
         broken = new BrokenBundles(context);
@@ -91,7 +96,7 @@ public final class StartWatch {
         if (supervisor.isLate()) {
             supervisor.tellAbsent(absent());
         }
-        if (supervisor.wasReady()) {
+        if (supervisor.wasOperational() && progress.pending().isEmpty()) {
             return;
         }
         Instant now = executors.clock().instant();
@@ -116,7 +121,7 @@ public final class StartWatch {
             }
         }
         for (Sections.Section section : absent()) {
-            if (supervisor.isNeeded(section) && !supervisor.isLate()) {
+            if (supervisor.isNeeded(section) && !supervisor.isLate() && !supervisor.wasOperational()) {
                 String reason = broken.find(now).stream()
                         .filter(one -> one.type().equals(section.type().replace("_", "")))
                         .map(BrokenBundles.Broken::reason)

@@ -46,9 +46,10 @@ import org.pinion.spi.cluster.Health;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.start.PendingStart;
 
 /**
- * Watches the components that service.json asks for. Until the peer was ready once, one that fails to start ends the process
+ * Watches the components that service.json asks for. Until the peer was operational once, one that fails to start ends the process
  * with exit code 1 and the reference's line; later ones are only logged. Waiting for something is not a failure.
  *
  * <p>Called by the component runtime and by framework events, from any thread; no thread of its own.
@@ -98,8 +99,8 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
     private final Set<String> silentApis = new LinkedHashSet<>();
 
     private volatile @Nullable ServiceComponentRuntime runtime;
-    private volatile boolean ready;
-    private boolean stopping;
+    private volatile boolean operational;
+    private volatile boolean stopping;
     private boolean toldMissing;
     private List<String> toldWaiting = List.of();
 
@@ -156,17 +157,37 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
     public void listening(HttpListening listening) {
         String component = API + listening.api();
         synchronized (this) {
-            // The peer may be ready before its APIs are open: their first try counts as part of the start.
+            // The peer may be operational before its APIs are open: their first try counts as part of the start.
             boolean starting = silentApis.remove(component);
             // The gateway's usual port is often taken, and a peer works without it. The server reports and retries it.
             if (!listening.api().equals("gateway")) {
-                listening.failure().ifPresent(failure -> failed(component, failure, starting || !ready));
+                listening.failure().ifPresent(failure -> failed(component, failure, starting || !operational));
             }
         }
     }
 
     /** An API that goes has nothing to report. */
     public void listeningGone(HttpListening listening) {}
+
+    /** A background start that failed counts as a failed activation. */
+    @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE, unbind = "startGone")
+    public void startPending(PendingStart start) {
+        start.failure().ifPresent(failure -> startFailed(start.component(), failure));
+    }
+
+    private synchronized void startFailed(String component, Throwable failure) {
+        boolean isConfigured =
+                sections.all().stream().anyMatch(section -> section.pid().equals(component));
+        failed(component, ComponentReason.trace(failure), isConfigured && !operational);
+    }
+
+    /** A start that has ended has nothing to report. */
+    public void startGone(PendingStart start) {}
+
+    /** Whether the process is ending because a component failed to start. */
+    boolean isStopping() {
+        return stopping;
+    }
 
     /** Forgets a runtime that goes. */
     public void runtimeGone(ServiceComponentRuntime components) {
@@ -175,18 +196,18 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         }
     }
 
-    /** The cluster marks its service when it is ready. */
+    /** The cluster marks its service when consensus and the IPFS node work. */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             cardinality = ReferenceCardinality.OPTIONAL,
-            target = "(pinion.ready=true)",
+            target = "(pinion.operational=true)",
             unbind = "healthGone")
-    public void healthReady(Health health) {
-        ready = true;
-        events.ready();
+    public void healthOperational(Health health) {
+        operational = true;
+        events.operational();
     }
 
-    /** Ready once is enough. */
+    /** Operational once is enough. */
     public void healthGone(Health health) {
         // later failures are for GET /health to tell
     }
@@ -199,7 +220,8 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         }
     }
 
-    private synchronized void look() {
+    /** Reports the components that have failed or wait, and ends the process if one of them is needed. */
+    synchronized void look() {
         ServiceComponentRuntime components = runtime;
         if (components == null || stopping) {
             return;
@@ -216,7 +238,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
                     failed(
                             description.name,
                             String.valueOf(one.failure),
-                            !ready || (silentApis.contains(description.name) && opensListeners(description)));
+                            !operational || (silentApis.contains(description.name) && opensListeners(description)));
                 } else if (one.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
                     waiting.add(description.name + " needs " + names(description, one.unsatisfiedReferences));
                 }
@@ -224,7 +246,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         }
         if (!stopping && !late && isBooted()) {
             tellMissing(described);
-            if (!ready) {
+            if (!operational) {
                 tellWaiting(waiting);
             }
         }
@@ -236,9 +258,9 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
                 && Arrays.asList(description.serviceInterfaces).contains(HttpApi.class.getName());
     }
 
-    /** Whether the peer was ready once. */
-    boolean wasReady() {
-        return ready;
+    /** Whether the peer was operational once. */
+    boolean wasOperational() {
+        return operational;
     }
 
     /** Whether a component is one of ours, or one that service.json asks for. */
@@ -266,9 +288,9 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         }
     }
 
-    /** Ends the process for a component that did not start in time, unless the peer is ready. */
+    /** Ends the process for a component that did not start in time. */
     synchronized void endFor(String component, String failure) {
-        failed(component, failure, !ready);
+        failed(component, failure, true);
     }
 
     private void failed(String component, String failure, boolean fatal) {
@@ -300,7 +322,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
     }
 
     /** The features service is done, and the framework has started what it brought. */
-    private boolean isBooted() {
+    boolean isBooted() {
         FrameworkStartLevel level = context.getBundle(0).adapt(FrameworkStartLevel.class);
         return context.getServiceReference(BOOTED) != null && level.getStartLevel() >= startLevel;
     }
@@ -314,7 +336,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         if (!missing.isEmpty()) {
             events.withoutBundle(missing.stream().map(Sections.Section::label).toList());
         }
-        if (!ready && !dropped.hasBundles()) {
+        if (!operational && !dropped.hasBundles()) {
             missing.stream()
                     .filter(section -> NEEDED.contains(section.type()))
                     .forEach(section -> failed(section.pid(), "no bundle provides " + section.label(), true));

@@ -125,7 +125,7 @@ class SupervisorTest {
     void aFailureAfterReadyLeavesThePeerRunning() {
         supervisor.runtimeChanged(runtime());
         supervisor.listening(new HttpListening("restapi", List.of(), Optional.empty()));
-        supervisor.healthReady(health());
+        supervisor.healthOperational(health());
         component(REST, REST, ComponentConfigurationDTO.FAILED_ACTIVATION);
         supervisor.runtimeChanged(runtime());
 
@@ -143,7 +143,7 @@ class SupervisorTest {
 
     @Test
     void anApiOfServiceJsonThatCannotListenJustAfterReadyEndsTheProcessToo() {
-        supervisor.healthReady(health());
+        supervisor.healthOperational(health());
         supervisor.listening(new HttpListening("restapi", List.of(), Optional.of("bind: address already in use")));
 
         assertThat(framework.stopped()).isTrue();
@@ -151,7 +151,7 @@ class SupervisorTest {
 
     @Test
     void anApiThatListenedOnceMayFailLater() {
-        supervisor.healthReady(health());
+        supervisor.healthOperational(health());
         supervisor.listening(new HttpListening("restapi", List.of(), Optional.empty()));
         supervisor.listening(new HttpListening("restapi", List.of(), Optional.of("bind: address already in use")));
         supervisor.listening(new HttpListening("dropped", List.of(), Optional.of("bind: address already in use")));
@@ -161,7 +161,7 @@ class SupervisorTest {
 
     @Test
     void anApiSectionWithoutListenersMayFailOnceThePeerIsReady() {
-        supervisor.healthReady(health());
+        supervisor.healthOperational(health());
         ComponentConfigurationDTO api = component(REST, REST, ComponentConfigurationDTO.FAILED_ACTIVATION);
         api.description.serviceInterfaces = new String[] {"org.example.Endpoints"};
         supervisor.runtimeChanged(runtime());

@@ -15,6 +15,7 @@ package org.pinion.cluster.health;
 
 import java.util.Dictionary;
 import java.util.Hashtable;
+import java.util.Map;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.LocalPeer;
@@ -31,6 +32,7 @@ import org.pinion.spi.observations.FigureSource;
 
 /** Assembles this package: the {@link Health} and {@link ClusterHealth} services, readiness, and the checks for problems. */
 public final class HealthModule {
+    private static final String OPERATIONAL = "pinion.operational";
     private static final String READY = "pinion.ready";
 
     private final LocalPeer peer;
@@ -43,15 +45,15 @@ public final class HealthModule {
     /**
      * Registers {@link Health}, which reports that the peer is not ready, and stays registered until {@link #close}.
      *
-     * @param whenReady called once when the peer becomes ready, before the service property says so
+     * @param whenOperational called once when the peer can take part in the cluster, before the service property says so
      */
-    public HealthModule(BundleContext context, LocalPeer peer, HeartbeatModule heartbeat, Runnable whenReady) {
+    public HealthModule(BundleContext context, LocalPeer peer, HeartbeatModule heartbeat, Runnable whenOperational) {
         this.peer = peer;
         node = heartbeat.node();
         problems = new ProblemWatch(peer, heartbeat::pingNow);
-        readiness = new PeerReadiness(peer, () -> becameReady(whenReady));
+        readiness = new PeerReadiness(peer, () -> becameOperational(whenOperational), this::becameReady);
         alerts = new AlertHistory(peer);
-        health = context.registerService(Health.class, new HealthService(peer, readiness, alerts), properties(false));
+        health = context.registerService(Health.class, new HealthService(peer, readiness, alerts), properties());
     }
 
     public void register(Registrations services) {
@@ -71,19 +73,25 @@ public final class HealthModule {
         readiness.partsChanged();
     }
 
-    /** Whether the peer has ever been ready. */
-    public boolean wasReady() {
-        return readiness.wasReady();
+    /** Whether the peer has ever been operational, which it is before its APIs listen. */
+    public boolean wasOperational() {
+        return readiness.wasOperational();
     }
 
-    private void becameReady(Runnable whenReady) {
-        whenReady.run();
-        health.setProperties(properties(true));
+    private void becameOperational(Runnable whenOperational) {
+        whenOperational.run();
+        health.setProperties(properties(OPERATIONAL));
     }
 
-    private static Dictionary<String, Object> properties(boolean ready) {
-        Dictionary<String, Object> properties = new Hashtable<>();
-        properties.put(READY, ready);
+    private void becameReady() {
+        health.setProperties(properties(OPERATIONAL, READY));
+    }
+
+    private static Dictionary<String, Object> properties(String... reached) {
+        Dictionary<String, Object> properties = new Hashtable<>(Map.of(OPERATIONAL, false, READY, false));
+        for (String step : reached) {
+            properties.put(step, true);
+        }
         return properties;
     }
 

@@ -36,11 +36,13 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.start.StartProgress;
 import org.pinion.spi.state.PinState;
 
 /**
- * Waits for consensus, then for the IPFS node, then for the other required components, and reports once that the peer
- * is ready. Fields belong to the lane.
+ * Follows the two steps of a start. The peer is operational, and takes part in the cluster, once consensus is ready, the IPFS node
+ * has responded and the other required components exist. It is ready once its remaining bundles and its API listeners have started,
+ * too. Fields belong to the lane.
  */
 final class PeerReadiness {
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -54,21 +56,26 @@ final class PeerReadiness {
     private final List<Part<?>> needed;
     private volatile boolean hadDatastore;
     private final Lane lane;
+    private final Part<StartProgress> progress;
+    private final Runnable whenOperational;
     private final Runnable whenReady;
     private @Nullable Consensus asked;
     private boolean consensusReady;
     private boolean ipfsReady;
     private boolean askingIpfs;
     private boolean loggedWaiting;
+    private @Nullable StartProgress awaited;
+    private volatile boolean operational;
     private volatile boolean ready;
     private volatile String waitsFor = "consensus is not ready yet";
 
     /**
      * Checks nothing until {@link #partsChanged}.
      *
-     * @param whenReady called once, in this object's lane
+     * @param whenOperational called once, in this object's lane
+     * @param whenReady called once after that, in the same lane
      */
-    PeerReadiness(LocalPeer peer, Runnable whenReady) {
+    PeerReadiness(LocalPeer peer, Runnable whenOperational, Runnable whenReady) {
         self = peer.id();
         executors = peer.executors();
         consensus = peer.part(Consensus.class);
@@ -84,13 +91,15 @@ final class PeerReadiness {
                 peer.part(Monitor.class),
                 peer.part(Allocator.class),
                 ipfs);
+        progress = peer.part(StartProgress.class);
+        this.whenOperational = whenOperational;
         this.whenReady = whenReady;
         lane = executors.lane("cluster.ready", MAX_QUEUED);
     }
 
-    /** Whether the peer has ever been ready. */
-    boolean wasReady() {
-        return ready;
+    /** Whether the peer has ever been operational. */
+    boolean wasOperational() {
+        return operational;
     }
 
     /** The reasons why the peer is not ready now; empty if it is ready. */
@@ -102,11 +111,30 @@ final class PeerReadiness {
                     .filter(problem -> problem.code().equals(StoreFaults.UNWRITABLE))
                     .forEach(problem -> missing.add("the datastore cannot write: " + problem.text()));
         }
-        String waiting = waitsFor;
-        if (!ready && !waiting.isEmpty()) {
-            missing.add(waiting);
+        if (!isAnnounced()) {
+            String waiting = waitsFor;
+            if (!waiting.isEmpty()) {
+                missing.add(waiting);
+            }
+            StartProgress start = progress.now();
+            if (start != null) {
+                missing.addAll(start.pending());
+            }
+            if (missing.isEmpty()) {
+                missing.add("the peer is finishing its start");
+            }
         }
         return missing;
+    }
+
+    /** Shares a lock with {@link #announce}, so that the log and the readiness probe never disagree. */
+    private synchronized boolean isAnnounced() {
+        return ready;
+    }
+
+    private synchronized void announce() {
+        ClusterLog.ready();
+        ready = true;
     }
 
     /**
@@ -145,12 +173,23 @@ final class PeerReadiness {
         }
     }
 
-    /** Consensus and the IPFS node have responded, so the peer is ready as soon as no component is missing. */
+    /** Consensus and the IPFS node have responded. */
     private void finish() {
-        if (!ready && unavailable().isEmpty()) {
-            ready = true;
-            ClusterLog.ready();
+        if (ready || !unavailable().isEmpty()) {
+            return;
+        }
+        if (!operational) {
+            operational = true;
+            whenOperational.run();
+        }
+        // A peer can run without the supervision bundle, which reports the progress.
+        StartProgress start = progress.now();
+        if (start == null || start.pending().isEmpty()) {
+            announce();
             whenReady.run();
+        } else if (!start.equals(awaited)) {
+            awaited = start;
+            start.finished().thenRun(() -> lane.executeAlways(this::finish));
         }
     }
 
@@ -179,7 +218,7 @@ final class PeerReadiness {
 
     private void askIpfs() {
         IpfsConnector ipfs = this.ipfs.now();
-        if (ready || askingIpfs || ipfs == null) {
+        if (operational || askingIpfs || ipfs == null) {
             return;
         }
         askingIpfs = true;

@@ -34,8 +34,8 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 /** A garbage collection reports what it removed, even if that is a lot or the run fails. */
 class GarbageCollectionTest {
     private final Fakes fakes = new Fakes();
-    private final HealthService health =
-            new HealthService(fakes.peer, new PeerReadiness(fakes.peer, () -> {}), new AlertHistory(fakes.peer));
+    private final HealthService health = new HealthService(
+            fakes.peer, new PeerReadiness(fakes.peer, () -> {}, () -> {}), new AlertHistory(fakes.peer));
 
     @Test
     void manyBlocksAreCounted() {

@@ -19,6 +19,8 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.heartbeat.FakeIpfs;
@@ -27,6 +29,7 @@ import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.start.StartProgress;
 
 class PeerReadinessTest {
     private final Fakes fakes = new Fakes();
@@ -36,7 +39,7 @@ class PeerReadinessTest {
     @Test
     void peerIsReadyWhenConsensusIsAndTheIpfsNodeAnswered() {
         List<String> told = new ArrayList<>();
-        PeerReadiness readiness = new PeerReadiness(fakes.peer, () -> told.add("ready"));
+        PeerReadiness readiness = new PeerReadiness(fakes.peer, () -> {}, () -> told.add("ready"));
         HealthService health = new HealthService(fakes.peer, readiness, new AlertHistory(fakes.peer));
         fakes.host(host);
         readiness.partsChanged();
@@ -61,7 +64,7 @@ class PeerReadinessTest {
     @Test
     void peerIsNotReadyWithoutAnAllocator() {
         List<String> told = new ArrayList<>();
-        PeerReadiness readiness = new PeerReadiness(fakes.peer, () -> told.add("ready"));
+        PeerReadiness readiness = new PeerReadiness(fakes.peer, () -> {}, () -> told.add("ready"));
         Allocator allocator = fakes.peer.part(Allocator.class).get();
         fakes.services.remove(Allocator.class);
         fakes.host(host);
@@ -78,12 +81,42 @@ class PeerReadinessTest {
     }
 
     @Test
+    void peerTakesPartInTheClusterButIsNotReadyUntilItsApisListen() {
+        List<String> steps = new ArrayList<>();
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        fakes.services.put(StartProgress.class, new StartProgress() {
+            @Override
+            public List<String> pending() {
+                return finished.isDone() ? List.of() : List.of("the API gateway does not listen yet");
+            }
+
+            @Override
+            public CompletionStage<Void> finished() {
+                return finished;
+            }
+        });
+        PeerReadiness readiness =
+                new PeerReadiness(fakes.peer, () -> steps.add("operational"), () -> steps.add("ready"));
+        fakes.host(host);
+        fakes.services.put(IpfsConnector.class, ipfs);
+        fakes.consensus.ready.complete(null);
+        readiness.partsChanged();
+        readiness.partsChanged();
+        assertThat(readiness.missing()).containsExactly("the API gateway does not listen yet");
+        assertThat(steps).containsExactly("operational");
+
+        finished.complete(null);
+        assertThat(readiness.missing()).isEmpty();
+        assertThat(steps).containsExactly("operational", "ready");
+    }
+
+    @Test
     void lostDatastoreIsMissingAndOneThatNeverWasIsNot() {
         Datastore datastore = (Datastore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Datastore.class},
                 (self, method, arguments) -> method.getName().equals("equals") ? self == arguments[0] : null);
-        PeerReadiness readiness = new PeerReadiness(fakes.peer, () -> {});
+        PeerReadiness readiness = new PeerReadiness(fakes.peer, () -> {}, () -> {});
         assertThat(readiness.missing()).doesNotContain("Datastore is not available");
         fakes.services.put(Datastore.class, datastore);
         assertThat(readiness.missing()).doesNotContain("Datastore is not available");

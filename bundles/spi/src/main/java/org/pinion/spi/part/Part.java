@@ -178,10 +178,6 @@ public final class Part<T> {
         return ClusterException.of(failure);
     }
 
-    boolean isWaitedFor() {
-        return !waiting.isEmpty();
-    }
-
     /** Tells everybody who waits or listens. */
     void changed(@Nullable T now) {
         if (now != null) {

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Filter;
@@ -37,6 +38,7 @@ final class ServiceWatch<T> extends ServiceTracker<T, ServiceReference<T>> {
 
     private final Part<T> part;
     private final List<ServiceReference<T>> references = new ArrayList<>();
+    private final AtomicLong pauses = new AtomicLong();
     private volatile @Nullable Held<T> held;
     private volatile boolean open;
     private volatile boolean pausing;
@@ -152,14 +154,19 @@ final class ServiceWatch<T> extends ServiceTracker<T, ServiceReference<T>> {
         }
     }
 
-    /** It failed to start, or waits for the very component that asks for it. */
+    /**
+     * The component failed to start, is still being activated by another thread, or waits for the very component that asks for it.
+     * No event follows when it starts after all, so listeners depend on this retry as much as waiting callers do.
+     */
     private void pause() {
         pausing = true;
+        long round = pauses.incrementAndGet();
         Duration now = pause;
         pause = now.compareTo(LONGEST_PAUSE.dividedBy(2)) > 0 ? LONGEST_PAUSE : now.multipliedBy(2);
         CompletableFuture.delayedExecutor(now.toMillis(), TimeUnit.MILLISECONDS).execute(() -> {
-            pausing = false;
-            if (open && part.isWaitedFor()) {
+            // Only the latest timer retries, so that concurrent failures do not multiply the attempts.
+            if (open && round == pauses.get()) {
+                pausing = false;
                 now();
             }
         });

@@ -100,13 +100,10 @@ class ComponentsTest {
 
     @Test
     void everySwappableTypeHasAProviderAndSomebodyWhoNeedsIt() {
-        assertThat(components().flatMap(component -> component.provided().stream()))
+        Stream<String> declared = components().flatMap(component -> component.provided().stream());
+        assertThat(Stream.concat(declared, usedBeside("org.pinion.spi.start.BackgroundStarts")))
                 .containsAll(SWAPPABLE);
-        Stream<String> parts = Bundles.code().stream()
-                .filter(type -> type.getDirectDependenciesFromSelf().stream()
-                        .anyMatch(used -> used.getTargetClass().getName().equals("org.pinion.spi.part.Part")))
-                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                .map(used -> used.getTargetClass().getName());
+        Stream<String> parts = usedBeside("org.pinion.spi.part.Part");
         Stream<String> references = components()
                 .flatMap(component -> component.references().stream())
                 .map(reference -> reference.getAttribute("interface"));
@@ -149,6 +146,15 @@ class ComponentsTest {
             assertThat(pid.isEmpty() ? component.xml().getAttribute("name") : pid)
                     .isEqualTo(component.row().rootPackage());
         }
+    }
+
+    /** The names of all types that the users of one type depend on. */
+    private static Stream<String> usedBeside(String name) {
+        return Bundles.code().stream()
+                .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(used -> used.getTargetClass().getName().equals(name)))
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .map(used -> used.getTargetClass().getName());
     }
 
     private static List<Component> read(Row row) {

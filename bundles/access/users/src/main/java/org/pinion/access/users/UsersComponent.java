@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -37,13 +38,15 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.start.PendingStart;
 
 /** Authenticates the cluster's own tokens, and serves the endpoints for users and tokens. It has no settings. */
 @Component(
-        name = "org.pinion.access.users",
+        name = UsersComponent.NAME,
         service = {Authenticator.class, Users.class, EndpointProvider.class, RecordListener.class},
         immediate = true)
 public final class UsersComponent implements Authenticator, Users, EndpointProvider, RecordListener {
+    static final String NAME = "org.pinion.access.users";
     private static final int MAX_TASKS = 64;
 
     private final Parts parts;
@@ -55,6 +58,7 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     private final ServiceRegistration<QueryHandler> noticeHandler;
     private final TokenVerifier verifier;
     private final FirstToken firstToken;
+    private final CompletableFuture<Void> searched = new CompletableFuture<>();
 
     /** Starts without waiting for the records. */
     @Activate
@@ -75,6 +79,28 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
         records.listen(reread);
         reread.run();
         noticeHandler = context.registerService(QueryHandler.class, notices, null);
+        awaitDatastore(context, records);
+    }
+
+    /**
+     * While the datastore opens, it is unknown whether it holds tokens, which a restore may have added. The APIs refuse requests as
+     * long as the start of an authenticator is pending.
+     */
+    private void awaitDatastore(BundleContext context, Part<ClusterRecords> records) {
+        Part<PendingStart> opening = parts.of(PendingStart.class, PendingStart.filter("org.pinion.datastore.*"));
+        if (opening.now() == null) {
+            return;
+        }
+        ServiceRegistration<?> pending = new PendingStart(NAME).register(context);
+        searched.thenRun(pending::unregister);
+        Runnable search = () -> {
+            if (opening.now() == null) {
+                firstToken.search(records);
+                searched.complete(null);
+            }
+        };
+        opening.listen(() -> lane.executeAlways(search));
+        lane.executeAlways(search);
     }
 
     private void invalidateTokens() {
@@ -134,5 +160,6 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
         noticeHandler.unregister();
         parts.close();
         lane.close();
+        searched.complete(null);
     }
 }

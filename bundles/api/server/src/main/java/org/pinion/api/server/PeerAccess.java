@@ -41,6 +41,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.start.PendingStart;
 
 /** Connects the {@link AccessControl} of all APIs to the peer's authenticators, audit log and folder. Thread-safe. */
 @Component(
@@ -70,6 +71,8 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
         control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, audit::now);
         missing = new LastingProblem("authenticator-missing", PATIENCE, executors);
         unsaved = new LastingProblem("authentication-not-saved", Duration.ZERO, executors);
+        Part<PendingStart> starting = parts.of(PendingStart.class, PendingStart.filter("org.pinion.access.*"));
+        control.undecidedWhile(() -> starting.now() != null);
     }
 
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)

@@ -38,6 +38,7 @@ import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.start.PendingStart;
 
 /** Serves the console beside the REST API, whenever and wherever that is there. */
 @Component(
@@ -88,7 +89,9 @@ public final class Console {
         all.addAll(new Pages(Pages.source(context)).routes());
         this.routes = List.copyOf(all);
         rest.listen(() -> lane.executeAlways(this::follow));
+        ServiceRegistration<PendingStart> starting = new PendingStart("org.pinion.api.webui").register(context);
         lane.executeAlways(this::follow);
+        lane.executeAlways(starting::unregister);
     }
 
     /** Takes changed settings; they count from the next request on. */

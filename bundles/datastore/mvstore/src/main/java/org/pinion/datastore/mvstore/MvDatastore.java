@@ -18,13 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
 import org.pinion.spi.datastore.ScrubbableStore;
@@ -35,19 +29,13 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 
 /** The store of this peer, in {@code pinion/data/mvstore} of its folder, or in {@code mvstore} of one of its own. */
-@Component(
-        name = "org.pinion.datastore.mvstore",
-        service = {Datastore.class, ProblemSource.class},
-        configurationPid = "org.pinion.datastore.mvstore",
-        configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, ProblemSource {
+final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, ProblemSource, AutoCloseable {
     private final MvStore store;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
 
     /** Opens the store; fails when it is in use or damaged. */
-    @Activate
-    public MvDatastore(@Reference PeerFolder folder, @Reference Executors executors, Map<String, Object> properties) {
+    MvDatastore(PeerFolder folder, Executors executors, Map<String, Object> properties) {
         this(MvStore.open(data(folder, properties.get("folder")).resolve("mvstore")), executors);
     }
 
@@ -79,7 +67,7 @@ public final class MvDatastore extends ForwardingDatastore implements Scrubbable
     }
 
     /** Writes what is left and closes the file; whoever still reads gets {@code UNAVAILABLE}. */
-    @Deactivate
+    @Override
     public void close() {
         store.close();
     }

@@ -22,13 +22,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
 import org.pinion.spi.datastore.ScrubbableStore;
@@ -43,12 +37,8 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 
 /** The store of this peer, in {@code pinion/data/rocksdb} of its folder, or in an absolute {@code folder} of its own. */
-@Component(
-        name = "org.pinion.datastore.rocksdb",
-        service = {Datastore.class, ProblemSource.class, FigureSource.class},
-        configurationPid = "org.pinion.datastore.rocksdb",
-        configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class RocksDatastore extends ForwardingDatastore implements ScrubbableStore, ProblemSource, FigureSource {
+final class RocksDatastore extends ForwardingDatastore
+        implements ScrubbableStore, ProblemSource, FigureSource, AutoCloseable {
     private final PackingStore store;
     private final Workers sealer;
     private final FullDisk fullDisk;
@@ -58,9 +48,7 @@ public final class RocksDatastore extends ForwardingDatastore implements Scrubba
     private final AtomicBoolean probing = new AtomicBoolean();
 
     /** Opens the store; fails when it is in use or damaged. */
-    @Activate
-    public RocksDatastore(
-            @Reference PeerFolder folder, @Reference Executors executors, Map<String, Object> properties) {
+    RocksDatastore(PeerFolder folder, Executors executors, Map<String, Object> properties) {
         this(
                 data(folder, properties.get("folder")).resolve("rocksdb"),
                 Settings.of(properties),
@@ -148,7 +136,7 @@ public final class RocksDatastore extends ForwardingDatastore implements Scrubba
     }
 
     /** Flushes and closes the store; whoever still reads gets {@code UNAVAILABLE}. */
-    @Deactivate
+    @Override
     public void close() {
         store.close();
         sealer.close();

@@ -50,6 +50,7 @@ import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
@@ -65,6 +66,7 @@ import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.start.PendingStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,7 +143,22 @@ public final class NamesComponent {
         peers.handlers().forEach(handler -> register(QueryHandler.class, handler));
         endpoints.forEach(provider -> register(EndpointProvider.class, provider));
         records.listen(() -> loader.executeAlways(this::loadAll));
+        Part<Datastore> datastore = parts.of(Datastore.class);
+        datastore.listen(() -> {
+            if (datastore.now() != null) {
+                loadSoon();
+            }
+        });
+        loadSoon();
+    }
+
+    /** A peer that is starting does not become ready before this attempt to read its names has ended. */
+    private void loadSoon() {
+        ServiceRegistration<PendingStart> loading = new PendingStart(NameSettings.PID).register(context);
         loader.executeAlways(this::loadAll);
+        if (!loader.executeAlways(loading::unregister)) {
+            loading.unregister();
+        }
     }
 
     private <T> void register(Class<T> type, T service) {

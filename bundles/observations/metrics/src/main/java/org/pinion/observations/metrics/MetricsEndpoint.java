@@ -37,6 +37,7 @@ import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.start.PendingStart;
 
 /**
  * Counts what this peer does and shows it to Prometheus, at an address of its own. While {@code enable_stats} is off nothing
@@ -87,7 +88,10 @@ public final class MetricsEndpoint {
         services.add(context.registerService(OperationListener.class, operations, null));
         lane = executors.lane("observations.metrics", 1);
         AccessSettings access = AccessSettings.of(section).publicByDefault();
+        ServiceRegistration<PendingStart> starting =
+                new PendingStart("org.pinion.observations.metrics").register(context);
         lane.execute(() -> open(context, new MetricsApi(settings, access, exposition), exposition));
+        lane.executeAlways(starting::unregister);
     }
 
     /** The first answers of a Java process take long: they are for nobody. */

@@ -16,6 +16,7 @@ package org.pinion.itests.testkit.fakes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -204,6 +205,20 @@ class PartTest {
         assertThat(part.now()).isNull();
         assertThat(asked).as("not with every use").hasValue(1);
         assertThat(part.get().greet()).isEqualTo("at last");
+    }
+
+    @Test
+    void aListenerIsNotifiedOfAComponentThatStartsLateWithoutAnyCallerWaiting() {
+        AtomicInteger asked = new AtomicInteger();
+        Part<Greeter> part = part();
+        CompletableFuture<Greeter> notified = new CompletableFuture<>();
+        part.listen(() -> notified.complete(part.now()));
+
+        services.add(Greeter.class, () -> asked.incrementAndGet() < 3 ? null : greeter("at last"), Map.of());
+
+        assertThat(notified.thenApply(Greeter::greet))
+                .succeedsWithin(Duration.ofSeconds(30))
+                .isEqualTo("at last");
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class AccessControl implements ApiAuthentication {
     private final Supplier<@Nullable AuditLog> audit;
     private volatile List<Authenticator> authenticators = List.of();
     private volatile @Nullable String internalToken;
+    private volatile BooleanSupplier authenticatorStarts = () -> false;
 
     /**
      * Starts without authenticators.
@@ -75,6 +77,16 @@ public final class AccessControl implements ApiAuthentication {
         noticeUse();
         authenticators = List.copyOf(ranked);
         refresh();
+    }
+
+    /** Sets the condition that an authenticator is still finding out whether it is in use. It is asked for every request. */
+    public void undecidedWhile(BooleanSupplier condition) {
+        authenticatorStarts = condition;
+    }
+
+    /** Whether it cannot be known yet if authentication is in use. */
+    boolean isUndecided() {
+        return authenticatorStarts.getAsBoolean() && !isInUse();
     }
 
     List<Authenticator> authenticators() {

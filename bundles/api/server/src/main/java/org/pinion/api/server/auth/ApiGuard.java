@@ -75,6 +75,13 @@ public final class ApiGuard {
 
     /** Decides about a new request. A route that requires nothing is served to a caller with wrong credentials, too. */
     public Decision decide(Exchange.Request request, Requirement requirement) {
+        if (access.isUndecided()
+                && settings.authentication() == AccessSettings.Authentication.AUTO
+                && !operators.isRequired()) {
+            return requirement.permission() == Permission.NONE
+                    ? ANONYMOUS
+                    : unavailable("the peer is still opening its datastore; try again when it is ready");
+        }
         if (!isRequired()) {
             return OPEN;
         }
