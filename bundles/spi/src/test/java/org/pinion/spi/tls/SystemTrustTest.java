@@ -26,6 +26,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,10 +34,19 @@ class SystemTrustTest {
     private static final String NO_FILE = "/dev/null";
 
     @TempDir
-    Path folder;
+    static Path folder;
+
+    private static Path one;
+    private static Path other;
+
+    @BeforeAll
+    static void makeAuthorities() throws Exception {
+        one = authority("one");
+        other = authority("other");
+    }
 
     /** A certificate that signed itself, in a file. */
-    private Path authority(String name) throws Exception {
+    private static Path authority(String name) throws Exception {
         Path keys = folder.resolve(name + ".p12");
         Path pem = Files.createDirectories(folder.resolve(name)).resolve("ca.pem");
         keytool("-genkeypair -alias a -keyalg EC -storetype PKCS12 -dname CN=" + name, keys);
@@ -63,8 +73,6 @@ class SystemTrustTest {
 
     @Test
     void authoritiesOfTheNamedFileAndFoldersAreTrusted() throws Exception {
-        Path one = authority("one");
-        Path other = authority("other");
         SystemTrust file = new SystemTrust(Map.of("SSL_CERT_FILE", one.toString(), "SSL_CERT_DIR", NO_FILE));
         assertThatCode(() -> check(file, one)).doesNotThrowAnyException();
         assertThatThrownBy(() -> check(file, other)).isInstanceOf(CertificateException.class);
@@ -76,8 +84,6 @@ class SystemTrustTest {
 
     @Test
     void anAuthorityThatIsAddedLaterCountsAtOnce() throws Exception {
-        Path one = authority("one");
-        Path other = authority("other");
         Path all = Files.copy(one, folder.resolve("all.pem"));
         SystemTrust trust = new SystemTrust(Map.of("SSL_CERT_FILE", all.toString(), "SSL_CERT_DIR", NO_FILE));
         check(trust, one);
@@ -90,7 +96,6 @@ class SystemTrustTest {
 
     @Test
     void withoutAnyAuthorityNobodyIsTrusted() throws Exception {
-        Path one = authority("one");
         SystemTrust none = new SystemTrust(Map.of("SSL_CERT_FILE", NO_FILE, "SSL_CERT_DIR", NO_FILE));
         assertThatThrownBy(() -> check(none, one)).isInstanceOf(CertificateException.class);
     }

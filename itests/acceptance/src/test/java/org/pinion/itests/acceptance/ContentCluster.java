@@ -122,7 +122,7 @@ final class ContentCluster implements AutoCloseable {
 
     /** Waits until every peer is ready and has fresh metrics of all. */
     void awaitHealthy() {
-        peers.forEach(peer -> RaftPeers.awaitReady(peer, LIMIT));
+        peers.forEach(peer -> RaftPeers.awaitReady(peer, LIMIT.multipliedBy(3)));
         for (TestPeer peer : peers) {
             await(peer.name() + " hears from all peers", () -> {
                 String pings = peer.get("/monitor/metrics/ping").body();

@@ -101,7 +101,7 @@ record RaftPeers(List<TestPeer> all) implements AutoCloseable {
 
     RaftPeers start() {
         all.forEach(TestPeer::startWithoutWaiting);
-        all.forEach(peer -> awaitReady(peer, LIMIT));
+        all.forEach(TestPeer::awaitReady);
         return this;
     }
 

@@ -93,7 +93,7 @@ class BundleSchemaTest {
 
             deploy(peer, SCHEMA.formatted(""));
             awaitWeather(peer, "sunny/null/null");
-            Program.Result refused = peer.service("shell", "-c", "cluster:config-set informer.weather.sky banana");
+            Program.Result refused = PeerShell.run(peer, "cluster:config-set informer.weather.sky banana");
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.err() + refused.out()).contains("informer.weather.sky", "must be sunny or cloudy");
 

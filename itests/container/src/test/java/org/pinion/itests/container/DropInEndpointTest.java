@@ -74,7 +74,7 @@ class DropInEndpointTest {
             awaitGreeting(peer, "not found");
             assertThat(peer.get("/commands").body()).doesNotContain("greet");
             assertThat(peer.ctl("greet", "Ada").exitCode()).isEqualTo(3);
-            Program.Result gone = peer.service("shell", "-c", "cluster:greet Ada");
+            Program.Result gone = PeerShell.run(peer, "cluster:greet Ada");
             assertThat(gone.exitCode()).isEqualTo(2);
         }
     }
@@ -88,7 +88,7 @@ class DropInEndpointTest {
     }
 
     private static String shell(TestPeer peer, String line) {
-        return peer.service("shell", "-c", line).expectSuccess();
+        return PeerShell.run(peer, line).expectSuccess();
     }
 
     /** The shell shows only new events, so greetings are sent until it has seen one. */

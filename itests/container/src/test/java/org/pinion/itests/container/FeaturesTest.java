@@ -77,8 +77,7 @@ class FeaturesTest {
     }
 
     private static void aFeatureThatOthersNeedIsRefusedAsThePageShows(TestPeer peer) throws IOException {
-        Program.Result refused =
-                peer.service("shell", "-c", "feature:uninstall -v pinion-api-server/" + Maven.version());
+        Program.Result refused = PeerShell.run(peer, "feature:uninstall -v pinion-api-server/" + Maven.version());
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).contains("cannot uninstall pinion-api-server", FEATURE, "pinion-api-restapi");
 
@@ -137,7 +136,7 @@ class FeaturesTest {
                 LIMIT,
                 () -> {
                     // Karaf registers its commands on a thread of its own, which the shell's socket can overtake.
-                    Program.Result listed = peer.service("shell", "-c", "feature:list -i");
+                    Program.Result listed = PeerShell.run(peer, "feature:list -i");
                     return listed.exitCode() == 0 && wanted.test(listed.out()) ? "" : listed.out() + listed.err();
                 },
                 peer::log);
@@ -152,6 +151,6 @@ class FeaturesTest {
     }
 
     private static String shell(TestPeer peer, String line) {
-        return peer.service("shell", "-c", line).expectSuccess();
+        return PeerShell.run(peer, line).expectSuccess();
     }
 }

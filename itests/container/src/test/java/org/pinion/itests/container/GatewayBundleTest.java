@@ -59,14 +59,12 @@ class GatewayBundleTest {
             Path file = Files.writeString(folder.resolve("file"), CONTENT);
             assertThat(peer.ctl("add", "--cid-version", "1", file.toString()).expectSuccess())
                     .contains(cid.toString());
-            Path socket = peer.folder().resolve("pinion/shell.sock");
-            Await.until("the shell is open", LIMIT, () -> Files.exists(socket) ? "" : "no socket", peer::log);
 
-            peer.service("shell", "-c", "bundle:stop org.pinion.api.kuborpc").expectSuccess();
+            PeerShell.run(peer, "bundle:stop org.pinion.api.kuborpc").expectSuccess();
             await(peer, rpc, UNREACHABLE);
             await(peer, gateway, "text/vtt; charset=utf-8: " + CONTENT);
 
-            peer.service("shell", "-c", "bundle:stop org.pinion.api.gateway; bundle:start org.pinion.api.kuborpc")
+            PeerShell.run(peer, "bundle:stop org.pinion.api.gateway; bundle:start org.pinion.api.kuborpc")
                     .expectSuccess();
             await(peer, gateway, UNREACHABLE);
             await(peer, rpc, "text/plain: " + CONTENT);

@@ -60,7 +60,7 @@ class LiveConfigTest {
     }
 
     private static Program.Result shell(String line) {
-        return peer.service("shell", "-c", line);
+        return PeerShell.run(peer, line);
     }
 
     private static String done(String line) {

@@ -63,7 +63,7 @@ class LivePagesTest {
     }
 
     private static Program.Result shell(String line) {
-        return peer.service("shell", "-c", line);
+        return PeerShell.run(peer, line);
     }
 
     @Test

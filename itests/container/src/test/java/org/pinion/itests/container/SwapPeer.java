@@ -58,20 +58,6 @@ final class SwapPeer implements AutoCloseable {
         peer = new TestPeer("swap", folder.resolve("peer")).init(TestCluster.SECRET, json -> {});
         environment.forEach(peer::with);
         peer.start();
-        Await.until(
-                "the shell is open",
-                LIMIT,
-                () -> Files.exists(peer.folder().resolve("pinion/shell.sock")) ? "" : "no socket",
-                peer::log);
-        Await.until(
-                "every bundle is there",
-                LIMIT,
-                () -> components().values().stream()
-                        .map(JsonNode::toString)
-                        .filter(row -> row.contains("no bundle provides it"))
-                        .findFirst()
-                        .orElse(""),
-                peer::log);
     }
 
     TestPeer peer() {
@@ -80,7 +66,7 @@ final class SwapPeer implements AutoCloseable {
 
     /** What a line of the shell prints; fails if the shell does. */
     String shell(String line) {
-        String out = peer.service("shell", "-c", line).expectSuccess();
+        String out = PeerShell.run(peer, line).expectSuccess();
         assertThat(out).as(line).doesNotContain("Error");
         return out;
     }

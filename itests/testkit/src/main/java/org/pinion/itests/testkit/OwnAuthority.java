@@ -43,8 +43,9 @@ public record OwnAuthority(SSLContext context, Path file) {
                         Duration.ofMinutes(1),
                         Map.of("TOOL", tool, "STORE", store.toString()),
                         folder,
-                        "\"$TOOL\" -genkeypair -alias a -keyalg EC -dname CN=localhost -ext san=ip:127.0.0.1"
-                                + " -storetype PKCS12 -storepass " + PASSWORD + " -keystore \"$STORE\"")
+                        "\"$TOOL\" -J-XX:TieredStopAtLevel=1 -genkeypair -alias a -keyalg EC -dname CN=localhost"
+                                + " -ext san=ip:127.0.0.1" + " -storetype PKCS12 -storepass " + PASSWORD
+                                + " -keystore \"$STORE\"")
                 .expectSuccess();
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {

@@ -19,7 +19,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +45,6 @@ public final class TeamPeer implements AutoCloseable {
                     .put("node_multiaddress", address(rpcPort));
         });
         peer.start();
-        // The shell is among the last bundles to start.
-        Path socket = folder.resolve("pinion/shell.sock");
-        Await.until("the shell", Duration.ofSeconds(60), () -> Files.exists(socket) ? "" : "no socket", peer::log);
     }
 
     /** The multiaddress of a port on loopback. */

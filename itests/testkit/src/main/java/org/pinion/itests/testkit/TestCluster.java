@@ -53,9 +53,10 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Starts all peers and waits until each sees all. */
+    /** Starts all peers and waits until each is ready and sees all. */
     public TestCluster start() {
         peers.forEach(TestPeer::startWithoutWaiting);
+        peers.forEach(TestPeer::awaitReady);
         peers.forEach(this::awaitAllPeersSeenBy);
         return this;
     }

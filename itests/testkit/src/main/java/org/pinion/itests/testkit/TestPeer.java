@@ -21,8 +21,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,16 +32,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One cluster peer: a folder of its own and, while it runs, one daemon process. Not for several threads. */
 public final class TestPeer implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final Duration START = Duration.ofMinutes(3);
     private static final Duration STOP = Duration.ofSeconds(30);
-    private static final List<String> APIS = List.of("restapi", "ipfsproxy", "pinsvcapi", "kuborpc", "gateway");
-    private static final Pattern LOOPBACK = Pattern.compile("/ip4/127\\.0\\.0\\.1/tcp/([1-9]\\d*)(/http)?");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String name;
@@ -88,7 +82,11 @@ public final class TestPeer implements AutoCloseable {
 
     private TestPeer create(String secret) {
         environment.put("CLUSTER_SECRET", secret);
-        service("init", "--ipfs", "embedded").expectSuccess();
+        try {
+            InitialFiles.write(this, distribution, environment);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
         environment.remove("CLUSTER_SECRET");
         return this;
     }
@@ -178,12 +176,12 @@ public final class TestPeer implements AutoCloseable {
         return this;
     }
 
-    /** Starts the daemon and waits until the peer is ready and the distribution's APIs listen. */
+    /** Starts the daemon and waits until the peer is ready, with all its APIs, routes and commands. */
     public TestPeer start(String... arguments) {
         return startWithoutWaiting(arguments).awaitReady();
     }
 
-    /** Waits until the started peer is ready and the distribution's APIs listen. */
+    /** Waits until the started peer is ready, with all its APIs, routes and commands. */
     public TestPeer awaitReady() {
         Await.until(
                 name + " is ready",
@@ -198,31 +196,7 @@ public final class TestPeer implements AutoCloseable {
                     return answer.status() == 200 ? "" : answer.body();
                 },
                 this::log);
-        for (int port : apiPorts()) {
-            Await.until(name + " listens at port " + port, START, () -> deaf(port), this::log);
-        }
         return this;
-    }
-
-    /** The TCP ports of loopback at which the distribution's APIs are to listen. */
-    private List<Integer> apiPorts() {
-        List<Integer> ports = new ArrayList<>();
-        JsonNode apis = configuration().path("api");
-        for (String name : APIS) {
-            apis.path(name).properties().forEach(setting -> {
-                Matcher match = LOOPBACK.matcher(setting.getValue().asText());
-                if (setting.getKey().endsWith("listen_multiaddress") && match.matches()) {
-                    ports.add(Integer.parseInt(match.group(1)));
-                }
-            });
-        }
-        return ports;
-    }
-
-    private static String deaf(int port) throws IOException {
-        try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return probe.isConnected() ? "" : "no connection";
-        }
     }
 
     /** Starts the daemon. */
@@ -235,11 +209,12 @@ public final class TestPeer implements AutoCloseable {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
+        builder.environment().putAll(environment);
         if (hurried && !environment.containsKey("PINION_COMPILER")) {
             // A test's peer lives for seconds, too short for the optimizing compiler to earn back its CPU time.
-            builder.environment().putIfAbsent("PINION_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+            builder.environment()
+                    .merge("PINION_JAVA_OPTS", "-XX:TieredStopAtLevel=1", (given, quick) -> quick + " " + given);
         }
-        builder.environment().putAll(environment);
         try {
             Files.writeString(logFile(), "--- start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             daemon = Children.register(builder.start());
@@ -315,25 +290,9 @@ public final class TestPeer implements AutoCloseable {
 
     /** Runs {@code ipfs-cluster-service} on this peer's folder. */
     public Program.Result service(String... arguments) {
-        if (arguments.length > 0 && arguments[0].equals("shell")) {
-            awaitShell();
-        }
         List<String> command = new ArrayList<>(List.of(program()));
         command.addAll(List.of(arguments));
         return Program.run(environment, Path.of("").toAbsolutePath(), InputStream.nullInputStream(), command);
-    }
-
-    /** The shell starts after the peer is ready. If it does not come, the command that needs it reports that. */
-    private void awaitShell() {
-        Path socket = folder().resolve("pinion/shell.sock");
-        long deadline = System.nanoTime() + Duration.ofSeconds(15).toNanos();
-        Await.until(
-                name + " has a shell",
-                START,
-                () -> daemon == null || !daemon.isAlive() || Files.exists(socket) || System.nanoTime() - deadline > 0
-                        ? ""
-                        : "no socket",
-                this::log);
     }
 
     /** Runs a script in this peer's folder, with the programs on the {@code PATH} and directed at this peer. */

@@ -38,6 +38,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,18 +57,24 @@ class SecureWebSocketTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @TempDir
-    private Path folder;
+    private static Path folder;
+
+    private static SSLContext context;
 
     private SSLContext before;
     private SSLServerSocket server;
     private Host behind;
+
+    @BeforeAll
+    static void makeCertificate() throws Exception {
+        context = context();
+    }
 
     @BeforeEach
     void startServer() throws Exception {
         behind = hosts.open(settings().withListen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0/ws"))));
         behind.handle(ECHO, TestHosts::echo);
         before = SSLContext.getDefault();
-        SSLContext context = context();
         SSLContext.setDefault(context);
         server = (SSLServerSocket)
                 context.getServerSocketFactory().createServerSocket(0, 10, InetAddress.getLoopbackAddress());
@@ -83,7 +90,7 @@ class SecureWebSocketTest {
         SSLContext.setDefault(before);
     }
 
-    private SSLContext context() throws IOException, GeneralSecurityException, InterruptedException {
+    private static SSLContext context() throws IOException, GeneralSecurityException, InterruptedException {
         Path file = folder.resolve("server.p12");
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")

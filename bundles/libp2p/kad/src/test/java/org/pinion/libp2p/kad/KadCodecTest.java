@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.CodedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -174,14 +175,27 @@ class KadCodecTest {
             byte[] bytes = mutate(seeds.get(random.nextInt(seeds.size())), random);
             try {
                 KadMessage read = KadCodec.decode(bytes);
-                assertThat(KadCodec.decode(KadCodec.encode(read)))
+                assertThat(fields(KadCodec.decode(KadCodec.encode(read))))
                         .as("round %d", round)
-                        .usingRecursiveComparison()
-                        .isEqualTo(read);
+                        .isEqualTo(fields(read));
             } catch (ProtocolException refused) {
                 assertThat(refused.action()).isEqualTo(ProtocolException.Action.RESET_STREAM);
             }
         }
+    }
+
+    /** A recursive comparison by reflection takes far longer than the decoding. */
+    private static List<Object> fields(KadMessage message) {
+        KadMessage.Value value = message.value();
+        return List.of(
+                message.kind(),
+                ByteBuffer.wrap(message.key()),
+                value == null
+                        ? List.of()
+                        : List.of(ByteBuffer.wrap(value.key()), ByteBuffer.wrap(value.value()), value.received()),
+                message.closer(),
+                message.providers(),
+                message.level());
     }
 
     static byte[] mutate(byte[] seed, Random random) {

@@ -1,0 +1,136 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TeamPeer;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** In one peer, each type of component is stopped, updated, replaced and put back while pins keep arriving. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class HotSwapTest {
+    private static final String SECTION = "## Swap a component while it runs";
+    private static final String NODE_ADDRESS = TeamPeer.address(TestPeer.freePort());
+
+    @TempDir
+    static Path folder;
+
+    private static SwapPeer peer;
+
+    @BeforeAll
+    static void start() {
+        peer = new SwapPeer(folder, Map.of("CLUSTER_IPFSHTTP_NODEMULTIADDRESS", NODE_ADDRESS));
+    }
+
+    @AfterAll
+    static void stop() {
+        peer.close();
+    }
+
+    /** It runs first, because the other node would have to pin everything that the other tests leave. */
+    @Test
+    @Order(1)
+    void pinsKeepArrivingWhileKuboTakesThePlaceOfTheEmbeddedNodeAndBack() {
+        try (TestPeer node = new TestPeer("node", folder.resolve("node"))) {
+            node.init(
+                            TestCluster.SECRET,
+                            json -> json.withObject("/api/kuborpc").put("listen_multiaddress", NODE_ADDRESS))
+                    .start();
+            String nodeId = node.ctlJson("id").path("ipfs").path("id").asText();
+            new Swapping(peer, "ipfsconnector", "embedded", "IpfsConnector is not available").during(() -> {
+                peer.shell("cluster:swap ipfsconnector ipfshttp");
+                peer.awaitState("ipfsconnector", "ipfshttp", "active");
+                assertThat(peer.peer().ctl("id").expectSuccess()).contains("IPFS: " + nodeId);
+                peer.shell("cluster:swap ipfsconnector embedded");
+                peer.awaitState("ipfsconnector", "embedded", "active");
+                assertThat(peer.peer().ctl("id").expectSuccess()).doesNotContain(nodeId);
+            });
+        }
+    }
+
+    @Test
+    @Order(2)
+    void theThreeCommandsOfTheReadmeSwapTheTrackerAndBack() throws Exception {
+        List<String> commands = commands();
+        assertThat(commands).hasSize(3);
+        new Swapping(peer, "pintracker", "stateless", "PinTracker is not available").during(() -> {
+            assertThat(run(commands.get(0))).contains("pintracker", "stateless");
+            run(commands.get(1));
+            peer.awaitState("pintracker", "map", "active");
+            peer.awaitState("pintracker", "stateless", "off");
+            run(commands.get(2));
+            peer.awaitState("pintracker", "stateless", "active");
+            peer.awaitState("pintracker", "map", "off");
+        });
+    }
+
+    @ParameterizedTest
+    @Order(3)
+    @CsvSource({
+        "pintracker, stateless, PinTracker is not available",
+        "ipfsconnector, embedded, IpfsConnector is not available",
+        "datastore, rocksdb, Datastore is not available",
+        "consensus, crdt, Consensus is not available",
+        "monitor, pubsubmon, Monitor is not available",
+        "allocator, balanced, Allocator is not available",
+        "informer, disk, ''"
+    })
+    void pinsKeepArrivingWhileAComponentIsReplaced(String type, String implementation, String missing) {
+        new Swapping(peer, type, implementation, missing).run();
+    }
+
+    @Test
+    void pinsKeepArrivingWhileTheApiIsReplaced() {
+        new Swapping(peer, "api", "restapi", "").ofTheApi().run();
+    }
+
+    private static List<String> commands() throws Exception {
+        String readme = Files.readString(Path.of("../../README.md"));
+        int begin = readme.indexOf(SECTION);
+        assertThat(begin).isPositive();
+        String section = readme.substring(begin, readme.indexOf("\n## ", begin + SECTION.length()));
+        return section.lines()
+                .filter(line -> line.startsWith("    "))
+                .map(String::strip)
+                .toList();
+    }
+
+    private static String run(String command) {
+        Map<String, String> environment = Map.of(
+                "IPFS_CLUSTER_PATH",
+                peer.peer().folder().toString(),
+                "PATH",
+                Program.distribution().resolve("bin") + ":" + System.getenv("PATH"));
+        List<String> bash = List.of("bash", "-c", command);
+        return Program.run(environment, Path.of("").toAbsolutePath(), InputStream.nullInputStream(), bash)
+                .expectSuccess();
+    }
+}
