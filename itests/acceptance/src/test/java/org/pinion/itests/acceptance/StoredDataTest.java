@@ -23,6 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +33,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** What the first version stored, with blocks of the embedded node, opens whole. {@code stored/README.md} says how it was made. */
+/** What earlier releases stored, with blocks of the embedded node, opens whole. {@code stored/README.md} says how it was made. */
 class StoredDataTest {
     @TempDir
     Path folder;
@@ -69,6 +71,33 @@ class StoredDataTest {
             peer.ctl("pin", "rm", "--no-status", cid).expectSuccess();
             assertThat(peer.ctl("state", "export").expectSuccess().lines())
                     .hasSize((int) pins.lines().count() - 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    void aCompactedHistoryPacksAndARaftLogOfTheSecondReleaseOpenWhole(String consensus) throws IOException {
+        boolean raft = consensus.equals("raft");
+        try (TestPeer peer = new TestPeer("old", folder.resolve("peer")).with("TZ", "UTC")) {
+            peer.init(TestCluster.SECRET, raft ? RaftPeers::underRaft : json -> {});
+            Path archive = Files.write(folder.resolve("data.tgz"), stored(consensus + "-1bdfff1.tgz"));
+            Program.script(RaftPeers.LIMIT, Map.of(), peer.folder(), "tar xzf " + archive)
+                    .expectSuccess();
+
+            peer.start();
+            assertThat(peer.ctl("state", "export").expectSuccess())
+                    .isEqualTo(new String(stored(consensus + "-1bdfff1.jsonl"), StandardCharsets.UTF_8));
+            peer.ctl("pin", "rm", "--no-status", "bafkqaaa").expectSuccess();
+            peer.ctl("ipfs", "gc").expectSuccess();
+            assertThat(peer.ctl("cat", "a folder/text").expectSuccess()).isEqualTo("stored by an earlier release\n");
+            if (!raft) {
+                String large = IntStream.rangeClosed(1, 40)
+                        .mapToObj("%262144d"::formatted)
+                        .collect(Collectors.joining());
+                assertThat(peer.ctl("cat", "a folder/large").expectSuccess().equals(large))
+                        .as("the packed file has its bytes")
+                        .isTrue();
+            }
         }
     }
 

@@ -16,6 +16,7 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,19 +30,22 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers are replaced by a newer version, one after the other, while clients go on pinning. */
+/** Three peers are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
+ * requests, names and trash. */
 class UpgradeTest {
-    /** The unpacked distribution of an earlier version, or of another build. */
+    /** The unpacked distribution of release 986b243 or a later one. */
     private static final String EARLIER = "PINION_EARLIER";
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int SERVICE_UNAVAILABLE = 503;
 
     @TempDir
@@ -50,6 +54,7 @@ class UpgradeTest {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean done = new AtomicBoolean();
+    private TokenClient admin;
 
     @Test
     @EnabledIfSystemProperty(
@@ -57,26 +62,44 @@ class UpgradeTest {
             matches = "true",
             disabledReason = "takes a minute: ./pinion test --long")
     void fromThisVersionToItself() throws Exception {
-        upgradeFrom(Program.distribution());
+        upgradeFrom(Program.distribution(), false);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
     @Extended
-    void fromAnEarlierVersion() throws Exception {
+    void fromAnEarlierVersion(String consensus) throws Exception {
         String earlier = System.getenv(EARLIER);
         assumeTrue(earlier != null, EARLIER + " names no earlier distribution");
-        upgradeFrom(Path.of(earlier));
+        upgradeFrom(Path.of(earlier), consensus.equals("raft"));
     }
 
-    private void upgradeFrom(Path earlier) throws Exception {
+    private void upgradeFrom(Path earlier, boolean raft) throws Exception {
         List<TestPeer> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             peers.add(new TestPeer("peer" + i, folder.resolve("peer" + i))
                     .of(earlier)
-                    .init(TestCluster.SECRET, json -> {}));
+                    .init(TestCluster.SECRET, TeamContent::configure));
+        }
+        if (raft) {
+            peers.forEach(peer -> peer.changeConfiguration(json -> {
+                RaftPeers.underRaft(json);
+                ArrayNode members = json.withObject("/consensus/raft").putArray("init_peerset");
+                peers.forEach(member -> members.add(member.id()));
+            }));
         }
         try (TestCluster cluster = TestCluster.of(peers)) {
             cluster.start();
+            for (TestPeer peer : peers) {
+                // Release 986b243 is ready before its bundles have contributed their routes.
+                Await.until(
+                        "names are served",
+                        LIMIT,
+                        () -> peer.get("/names").status() == 204 ? "" : "not yet",
+                        peer::log);
+            }
+            TeamContent team = new TeamContent(peers);
+            admin = team.admin();
             List<Thread> clients = new ArrayList<>();
             for (int i = 0; i < cluster.peers().size(); i++) {
                 int first = i;
@@ -89,7 +112,19 @@ class UpgradeTest {
                 assertThat(peer.stop()).isZero();
                 awaitMorePins(cluster);
                 peer.of(Program.distribution()).start();
-                cluster.awaitAllPeersSeenBy(peer);
+                Await.until(
+                        peer.name() + " sees all peers",
+                        LIMIT,
+                        () -> {
+                            String seen = admin.require(peer, "GET", "/peers");
+                            return seen.lines()
+                                                    .filter(line -> !line.matches(".*\"error\":\"[^\"].*"))
+                                                    .count()
+                                            == peers.size()
+                                    ? ""
+                                    : seen;
+                        },
+                        cluster::logs);
             }
             awaitMorePins(cluster);
             done.set(true);
@@ -104,11 +139,17 @@ class UpgradeTest {
                         LIMIT,
                         () -> {
                             Set<String> missing = new TreeSet<>(acknowledged);
-                            peer.get("/allocations").body().lines().forEach(line -> missing.remove(name(line)));
+                            admin.require(peer, "GET", "/allocations")
+                                    .lines()
+                                    .forEach(line -> missing.remove(name(line)));
                             return missing.isEmpty() ? "" : missing.size() + " are missing: " + missing;
                         },
                         cluster::logs);
             }
+            team.assertUsersAndTrashOn(peers);
+            team.assertStoredOn(peers);
+        } finally {
+            done.set(true);
         }
     }
 
@@ -128,6 +169,7 @@ class UpgradeTest {
             String name = "client-" + first + "-" + number;
             while (!done.get() && !isPinned(peers.get(peer), first, number, name)) {
                 peer = (peer + 1) % peers.size();
+                LockSupport.parkNanos(PAUSE.toNanos());
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }
@@ -137,7 +179,7 @@ class UpgradeTest {
         // the content is in the CID: an identity hash of eight bytes
         String cid = "f01550008%08x%08x".formatted(client, number);
         try {
-            Rest.Answer answer = peer.post("/pins/" + cid + "?name=" + name);
+            Rest.Answer answer = admin.send(peer, "POST", "/pins/" + cid + "?name=" + name);
             if (answer.status() == 200) {
                 acknowledged.add(name);
                 return true;
