@@ -11,8 +11,8 @@
 # limitations under the License.
 
 # shellcheck shell=bash disable=SC2154
-# Sourced after steps.sh, with $root as the working folder: builds what has changed. Maven takes half a minute to find that nothing
-# has, so each product has a stamp in target/stamps with the time at which its last successful build began.
+# Sourced after steps.sh, with $root as the working folder: builds what has changed. Maven would visit every module to find that
+# out, so each product has a stamp in target/stamps with the time at which its last successful build began.
 dist=$root/karaf-assembly/target/pinion
 stamps=$root/target/stamps
 jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
@@ -148,7 +148,8 @@ build_test_support() {
 # What authors of components and clients compile against, with sources and Javadoc.
 build_sdk() {
     local sdk=(bundles/{ipld/multiformats,spi,json,client,cli/catalogue} itests/testkit archetype/parent archetype)
-    if changed_since sdk pom.xml "${sdk[@]/%//pom.xml}" "${sdk[@]/%//src/main}"; then
+    if changed_since sdk pom.xml "${sdk[@]/%//pom.xml}" "${sdk[@]/%//src/main}" || ! is_installed itests/testkit; then
+        rm -rf {archetype,itests/testkit}/target/classes
         stamped sdk step "installing the archetype, sources and Javadoc" \
             maven -T2 -Pmain-only,publish install -pl "$(printf '%s\n' "${sdk[@]}" | comma_separated)"
     fi

@@ -97,12 +97,15 @@ public final class StartTracker implements StartProgress {
         Cancellable next = lane.schedule(isSlow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
         boolean reports = elapsed.minus(lastReport).compareTo(REPORT_INTERVAL) >= 0;
 
-        // In this order, because a bundle starts its components, and these begin their background starts.
         List<String> waits = new ArrayList<>(bundles(elapsed));
-        if (reports || (waits.isEmpty() && backgroundStarts().isEmpty())) {
+        waits.addAll(backgroundStarts());
+        if (reports || waits.isEmpty()) {
             waits.addAll(activations(!waits.isEmpty()));
         }
-        waits.addAll(backgroundStarts());
+        if (waits.isEmpty()) {
+            // What has just ended may have begun another background start.
+            waits.addAll(backgroundStarts());
+        }
         if (waits.isEmpty()) {
             finish();
             next.cancel();

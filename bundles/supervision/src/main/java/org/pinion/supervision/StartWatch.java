@@ -36,9 +36,8 @@ import org.pinion.spi.start.StartProgress;
 /**
  * Until the peer was ready once: ends the process when a component that service.json asks for is still being activated, or
  * still has no bundle that starts, when the time for that is over. Framework property {@value #LIMIT} is that time in
- * seconds. It does not apply to a background start, such as that of a datastore.
- * In a Karaf that ran before, bundles that are missing are only
- * named: somebody may install them later.
+ * seconds. It does not apply to a background start, such as that of a datastore. In a Karaf that ran before, bundles that are
+ * missing are only named: somebody may install them later.
  */
 @Component(
         service = {},

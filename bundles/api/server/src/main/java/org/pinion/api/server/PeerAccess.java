@@ -72,7 +72,12 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
         missing = new LastingProblem("authenticator-missing", PATIENCE, executors);
         unsaved = new LastingProblem("authentication-not-saved", Duration.ZERO, executors);
         Part<PendingStart> starting = parts.of(PendingStart.class, PendingStart.filter("org.pinion.access.*"));
-        control.undecidedWhile(() -> starting.now() != null);
+        starting.listen(() -> noticeStarts(starting));
+        noticeStarts(starting);
+    }
+
+    private synchronized void noticeStarts(Part<PendingStart> starting) {
+        control.authenticatorStarting(starting.now() != null);
     }
 
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ public final class AccessControl implements ApiAuthentication {
     private final Supplier<@Nullable AuditLog> audit;
     private volatile List<Authenticator> authenticators = List.of();
     private volatile @Nullable String internalToken;
-    private volatile BooleanSupplier authenticatorStarts = () -> false;
+    private volatile boolean authenticatorStarting;
 
     /**
      * Starts without authenticators.
@@ -79,14 +78,14 @@ public final class AccessControl implements ApiAuthentication {
         refresh();
     }
 
-    /** Sets the condition that an authenticator is still finding out whether it is in use. It is asked for every request. */
-    public void undecidedWhile(BooleanSupplier condition) {
-        authenticatorStarts = condition;
+    /** Sets whether an authenticator is still finding out if it is in use. */
+    public void authenticatorStarting(boolean starting) {
+        authenticatorStarting = starting;
     }
 
     /** Whether it cannot be known yet if authentication is in use. */
     boolean isUndecided() {
-        return authenticatorStarts.getAsBoolean() && !isInUse();
+        return authenticatorStarting && !isInUse();
     }
 
     List<Authenticator> authenticators() {
