@@ -112,7 +112,9 @@ class HealingInteropTest {
             drain(honest, leaving);
 
             assertCopies(List.of(honest));
-            assertThat(cluster.members()).anyMatch(peer -> peer.log().contains("did not arrive at liar"));
+            assertThat(cluster.members())
+                    .as(cluster::logs)
+                    .anyMatch(peer -> peer.log().contains("did not arrive at liar"));
             assertThat(honest.get("/allocations").body()).doesNotContain(liar.id());
         }
     }
@@ -139,6 +141,8 @@ class HealingInteropTest {
     private void start() {
         cluster.introduceAll();
         cluster.start();
+        // A peer is a candidate for copies only once the others have its metrics.
+        cluster.awaitMetrics(cluster.members(), cluster.members(), SharedCluster.METRICS);
     }
 
     private void add(Member through, int copies, Member... holders) throws Exception {

@@ -47,7 +47,8 @@ final class InitialFiles {
         Key key = new Key(distribution, shared);
         Path folder = peer.folder();
         ObjectNode known = CONFIGURATIONS.get(key);
-        if (known == null || Files.exists(folder.resolve("identity.json"))) {
+        // A preloaded library watches what init writes, as for a simulated power loss.
+        if (known == null || environment.containsKey("LD_PRELOAD") || Files.exists(folder.resolve("identity.json"))) {
             peer.service("init", "--ipfs", "embedded").expectSuccess();
             CONFIGURATIONS.putIfAbsent(key, (ObjectNode)
                     JSON.readTree(folder.resolve("service.json").toFile()));

@@ -136,7 +136,7 @@ public final class Program {
                         Map.of(),
                         Path.of("").toAbsolutePath(),
                         InputStream.nullInputStream(),
-                        List.of("kill", "-" + name, Long.toString(pid)))
+                        List.of("bash", "-c", "kill -" + name + " " + pid))
                 .expectSuccess();
     }
 
