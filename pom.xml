@@ -917,6 +917,8 @@
               <!-- No peer that a test makes asks anybody outside of this machine. -->
               <CLUSTER_EMBEDDED_ROUTING>none</CLUSTER_EMBEDDED_ROUTING>
               <CLUSTER_PORTMAPPING>false</CLUSTER_PORTMAPPING>
+              <!-- Java 17 takes the encoding of file names from the locale, and a bare container has none. -->
+              <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
           </configuration>
         </plugin>
