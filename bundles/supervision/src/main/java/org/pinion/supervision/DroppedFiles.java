@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
@@ -108,15 +109,17 @@ final class DroppedFiles {
     }
 
     private boolean isInstalled(Path file) {
-        return Stream.of(context.getBundles()).anyMatch(bundle -> isFrom(file, bundle));
+        return Stream.of(context.getBundles()).anyMatch(installedFrom(file));
     }
 
     /** Whether a bundle was installed from a file of the folder. The location is a URL, in which the name may be escaped. */
-    static boolean isFrom(Path file, Bundle bundle) {
+    static Predicate<Bundle> installedFrom(Path file) {
         String url = file.toFile().toURI().toString();
-        String location = bundle.getLocation();
-        return Stream.of("/" + file.getFileName(), url.substring(url.lastIndexOf('/', url.length() - 2)))
-                .anyMatch(name -> location.endsWith(name) || location.contains(name + "$"));
+        List<String> names = List.of("/" + file.getFileName(), url.substring(url.lastIndexOf('/', url.length() - 2)));
+        return bundle -> {
+            String location = bundle.getLocation();
+            return names.stream().anyMatch(name -> location.endsWith(name) || location.contains(name + "$"));
+        };
     }
 
     private static String reason(Path file) {

@@ -39,7 +39,7 @@ final class ExpectedBundles implements BundleListener, AutoCloseable {
         this.context = context;
         context.addBundleListener(this);
         for (Path jar : new DroppedFiles(context).newBundles()) {
-            unstarted.put("deploy/" + jar.getFileName(), bundle -> DroppedFiles.isFrom(jar, bundle));
+            unstarted.put("deploy/" + jar.getFileName(), DroppedFiles.installedFrom(jar));
         }
         for (Bundle bundle : context.getBundles()) {
             String name = String.valueOf(bundle.getSymbolicName());

@@ -27,7 +27,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
-import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.start.PendingStart;
@@ -91,10 +90,13 @@ public final class StartTracker implements StartProgress {
     }
 
     private void poll() {
+        if (finished.isDone()) {
+            return;
+        }
         Duration elapsed = Duration.ofNanos(executors.nanoTime() - beginNanos);
         boolean isSlow = elapsed.compareTo(REPORT_INTERVAL) >= 0;
         // First, so that an exception below cannot leave the peer unready for good.
-        Cancellable next = lane.schedule(isSlow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
+        lane.schedule(isSlow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
         boolean reports = elapsed.minus(lastReport).compareTo(REPORT_INTERVAL) >= 0;
 
         List<String> waits = new ArrayList<>(bundles(elapsed));
@@ -108,7 +110,6 @@ public final class StartTracker implements StartProgress {
         }
         if (waits.isEmpty()) {
             finish();
-            next.cancel();
             return;
         }
         pending = List.copyOf(waits);

@@ -18,11 +18,12 @@ import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
+import org.pinion.spi.exec.Lane;
 
 /**
  * Registered as a service while a component continues its start after its activation. A peer that is starting does not become
  * ready while one without a failure is registered. {@link BackgroundStarts} registers it; a component that finishes its start on a
- * lane of its own does so itself.
+ * lane of its own calls {@link #during}.
  *
  * @param component the component's name, such as {@code org.pinion.datastore.rocksdb}
  * @param failure what the last attempt threw; empty during the first attempt
@@ -44,5 +45,14 @@ public record PendingStart(String component, Optional<Throwable> failure) {
     public ServiceRegistration<PendingStart> register(BundleContext context) {
         return context.registerService(
                 PendingStart.class, this, FrameworkUtil.asDictionary(Map.of(PROPERTY, component)));
+    }
+
+    /** Runs a task on a lane, and keeps this value registered from now until the task has ended. Never blocks. */
+    public void during(BundleContext context, Lane lane, Runnable task) {
+        ServiceRegistration<PendingStart> registration = register(context);
+        lane.executeAlways(task);
+        if (!lane.executeAlways(registration::unregister)) {
+            registration.unregister();
+        }
     }
 }

@@ -15,7 +15,6 @@ package org.pinion.itests.acceptance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -73,14 +72,9 @@ final class ContentCluster implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             peers.add(create());
         }
-        for (TestPeer peer : peers) {
-            peer.knows(peers);
-            if (raft) {
-                peer.changeConfiguration(json -> {
-                    ArrayNode members = json.withObject("/consensus/raft").putArray("init_peerset");
-                    peers.forEach(member -> members.add(member.id()));
-                });
-            }
+        peers.forEach(peer -> peer.knows(peers));
+        if (raft) {
+            RaftPeers.setInitialPeerset(peers);
         }
     }
 

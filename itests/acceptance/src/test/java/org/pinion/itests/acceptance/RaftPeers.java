@@ -47,14 +47,17 @@ record RaftPeers(List<TestPeer> all) implements AutoCloseable {
                 change.accept(json);
             }));
         }
-        all.forEach(peer -> {
-            peer.knows(all);
-            peer.changeConfiguration(json -> {
-                ArrayNode members = ((ObjectNode) json.at("/consensus/raft")).putArray("init_peerset");
-                all.forEach(member -> members.add(member.id()));
-            });
-        });
+        all.forEach(peer -> peer.knows(all));
+        setInitialPeerset(all);
         return new RaftPeers(all);
+    }
+
+    /** Makes these peers the first members of a new cluster. */
+    static void setInitialPeerset(List<TestPeer> peers) {
+        peers.forEach(peer -> peer.changeConfiguration(json -> {
+            ArrayNode members = json.withObject("/consensus/raft").putArray("init_peerset");
+            peers.forEach(member -> members.add(member.id()));
+        }));
     }
 
     /** Takes raft in the place of crdt. */

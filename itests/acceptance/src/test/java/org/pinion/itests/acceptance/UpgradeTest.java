@@ -16,7 +16,6 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +37,10 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
- * requests, names and trash. */
+/**
+ * Three peers are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
+ * requests, names and trash.
+ */
 class UpgradeTest {
     /** The unpacked distribution of release 986b243 or a later one. */
     private static final String EARLIER = "PINION_EARLIER";
@@ -82,11 +83,8 @@ class UpgradeTest {
                     .init(TestCluster.SECRET, TeamContent::configure));
         }
         if (raft) {
-            peers.forEach(peer -> peer.changeConfiguration(json -> {
-                RaftPeers.underRaft(json);
-                ArrayNode members = json.withObject("/consensus/raft").putArray("init_peerset");
-                peers.forEach(member -> members.add(member.id()));
-            }));
+            peers.forEach(peer -> peer.changeConfiguration(RaftPeers::underRaft));
+            RaftPeers.setInitialPeerset(peers);
         }
         try (TestCluster cluster = TestCluster.of(peers)) {
             cluster.start();
@@ -112,19 +110,7 @@ class UpgradeTest {
                 assertThat(peer.stop()).isZero();
                 awaitMorePins(cluster);
                 peer.of(Program.distribution()).start();
-                Await.until(
-                        peer.name() + " sees all peers",
-                        LIMIT,
-                        () -> {
-                            String seen = admin.require(peer, "GET", "/peers");
-                            return seen.lines()
-                                                    .filter(line -> !line.matches(".*\"error\":\"[^\"].*"))
-                                                    .count()
-                                            == peers.size()
-                                    ? ""
-                                    : seen;
-                        },
-                        cluster::logs);
+                cluster.awaitAllPeersSeenBy(peer, () -> admin.require(peer, "GET", "/peers"));
             }
             awaitMorePins(cluster);
             done.set(true);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -63,11 +64,16 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until a peer's {@code peers ls} shows every running peer without an error. */
     public void awaitAllPeersSeenBy(TestPeer peer) {
+        awaitAllPeersSeenBy(peer, () -> peer.get("/peers").body());
+    }
+
+    /** The same for a peer that requires credentials; {@code listing} returns its response to {@code GET /peers}. */
+    public void awaitAllPeersSeenBy(TestPeer peer, Callable<String> listing) {
         Await.until(
                 peer.name() + " sees all peers",
                 LIMIT,
                 () -> {
-                    List<String> lines = peer.get("/peers").body().lines().toList();
+                    List<String> lines = listing.call().lines().toList();
                     long fine = lines.stream()
                             .filter(line -> !line.contains("\"error\":\"") || line.contains("\"error\":\"\""))
                             .count();

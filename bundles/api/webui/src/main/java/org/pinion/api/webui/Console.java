@@ -89,9 +89,7 @@ public final class Console {
         all.addAll(new Pages(Pages.source(context)).routes());
         this.routes = List.copyOf(all);
         rest.listen(() -> lane.executeAlways(this::follow));
-        ServiceRegistration<PendingStart> starting = new PendingStart("org.pinion.api.webui").register(context);
-        lane.executeAlways(this::follow);
-        lane.executeAlways(starting::unregister);
+        new PendingStart("org.pinion.api.webui").during(context, lane, this::follow);
     }
 
     /** Takes changed settings; they count from the next request on. */

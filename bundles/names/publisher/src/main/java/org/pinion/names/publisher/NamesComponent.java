@@ -154,11 +154,7 @@ public final class NamesComponent {
 
     /** A peer that is starting does not become ready before this attempt to read its names has ended. */
     private void loadSoon() {
-        ServiceRegistration<PendingStart> loading = new PendingStart(NameSettings.PID).register(context);
-        loader.executeAlways(this::loadAll);
-        if (!loader.executeAlways(loading::unregister)) {
-            loading.unregister();
-        }
+        new PendingStart(NameSettings.PID).during(context, loader, this::loadAll);
     }
 
     private <T> void register(Class<T> type, T service) {

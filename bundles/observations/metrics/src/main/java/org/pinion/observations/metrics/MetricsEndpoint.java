@@ -88,10 +88,8 @@ public final class MetricsEndpoint {
         services.add(context.registerService(OperationListener.class, operations, null));
         lane = executors.lane("observations.metrics", 1);
         AccessSettings access = AccessSettings.of(section).publicByDefault();
-        ServiceRegistration<PendingStart> starting =
-                new PendingStart("org.pinion.observations.metrics").register(context);
-        lane.execute(() -> open(context, new MetricsApi(settings, access, exposition), exposition));
-        lane.executeAlways(starting::unregister);
+        new PendingStart("org.pinion.observations.metrics")
+                .during(context, lane, () -> open(context, new MetricsApi(settings, access, exposition), exposition));
     }
 
     /** The first answers of a Java process take long: they are for nobody. */
