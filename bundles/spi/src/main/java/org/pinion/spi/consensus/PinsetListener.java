@@ -14,6 +14,7 @@
 package org.pinion.spi.consensus;
 
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /**
@@ -27,4 +28,7 @@ public interface PinsetListener {
 
     /** A pin was removed; {@code pin} is how it was. */
     void unpinned(Pin pin);
+
+    /** A merge has left a pin with concurrent versions; see {@link PinVersions#all}. The stored version need not have changed. */
+    default void conflicted(Cid cid) {}
 }
