@@ -25,10 +25,10 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
@@ -94,7 +94,7 @@ final class RecordImport {
 
     private static void await(CompletionStage<Void> write) {
         try {
-            write.toCompletableFuture().get(WRITE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            ThreadClock.current().get(write.toCompletableFuture(), WRITE_TIMEOUT);
         } catch (ExecutionException e) {
             throw ClusterException.of(e);
         } catch (TimeoutException e) {

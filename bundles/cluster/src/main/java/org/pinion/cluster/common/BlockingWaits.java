@@ -16,10 +16,10 @@ package org.pinion.cluster.common;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.ThreadClock;
 
 /** Bounded waits for a stage, for lanes and workers that may block. */
 public final class BlockingWaits {
@@ -39,7 +39,7 @@ public final class BlockingWaits {
      */
     public static <T> T await(CompletionStage<T> stage, Duration atMost) {
         try {
-            return stage.toCompletableFuture().get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            return ThreadClock.current().get(stage.toCompletableFuture(), atMost);
         } catch (TimeoutException e) {
             throw new ClusterException(ErrorCode.TIMEOUT, "no response within " + atMost.toSeconds() + " s", e);
         } catch (ExecutionException e) {

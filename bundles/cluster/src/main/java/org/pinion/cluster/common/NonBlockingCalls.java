@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 
@@ -70,8 +70,8 @@ public final class NonBlockingCalls {
         if (tries == 0 || !isOverSoon.test(reason)) {
             return CompletableFuture.failedFuture(reason);
         }
-        return new CompletableFuture<@Nullable Void>()
-                .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+        return ThreadClock.current()
+                .completeOnTimeout(new CompletableFuture<@Nullable Void>(), PAUSE)
                 .thenCompose(none -> workers.call("too many calls are waiting for a retry", () -> invoke(flow)))
                 .thenCompose(stage -> stage)
                 .exceptionallyCompose(next -> retry(tries - 1, isOverSoon, flow, next));

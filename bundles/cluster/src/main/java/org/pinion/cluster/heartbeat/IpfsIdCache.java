@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
@@ -25,6 +24,7 @@ import org.pinion.cluster.common.PluginCalls;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 
@@ -88,9 +88,8 @@ public final class IpfsIdCache {
         synchronized (this) {
             request = answering;
         }
-        answering
-                .copy()
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        ThreadClock.current()
+                .orTimeout(answering.copy(), TIMEOUT)
                 .whenComplete((node, failure) -> answer.complete(answered(answer, node, failure)));
         return answer;
     }

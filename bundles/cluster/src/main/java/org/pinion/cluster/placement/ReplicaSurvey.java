@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.RpcFailures;
@@ -34,6 +33,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinReconciler;
@@ -97,8 +97,8 @@ final class ReplicaSurvey implements ReplicaCheck {
                 .filter(this::isAlive)
                 .map(peer -> status(pin.cid(), peer)
                         .handle((info, failure) -> info == null ? null : reports.put(peer, info))
-                        .toCompletableFuture()
-                        .completeOnTimeout(null, 2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .toCompletableFuture())
+                .map(call -> ThreadClock.current().completeOnTimeout(call, TIMEOUT.multipliedBy(2)))
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(calls).thenApply(done -> summarize(pin, peers, Map.copyOf(reports)));
     }

@@ -32,6 +32,7 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,7 +139,7 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
 
     private static Cursor<PinInfo> await(CompletableFuture<Cursor<PinInfo>> opening) {
         try {
-            return opening.join();
+            return ThreadClock.current().join(opening);
         } catch (RuntimeException e) {
             throw ClusterException.of(e);
         }

@@ -15,6 +15,8 @@ package org.pinion.spi.exec;
 
 import java.time.InstantSource;
 import java.util.ServiceLoader;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * The only source of threads, timers and time. Everything got from it is closed by its owner, at the latest in its
@@ -55,6 +57,11 @@ public interface Executors {
 
     /** A monotonic clock in nanoseconds, for measuring durations only. */
     long nanoTime();
+
+    /** Random numbers for the calling thread, which a simulation can repeat. Never for keys or secrets. */
+    default RandomGenerator random() {
+        return ThreadLocalRandom.current();
+    }
 
     /**
      * Share of all processors of the machine, or of its container, that any program used since somebody asked last: 0 to 1,

@@ -14,20 +14,21 @@
 package org.pinion.spi.part;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.ThreadClock;
 
 /**
  * A component that may be away for a while: not there yet, being replaced, or not installed. Ask for it again for every
@@ -40,7 +41,7 @@ public final class Part<T> {
     private final String name;
     private final Duration wait;
     private final Supplier<@Nullable T> source;
-    private final Set<CompletableFuture<T>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<T>> waiting = Collections.synchronizedSet(new LinkedHashSet<>());
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 
@@ -80,8 +81,8 @@ public final class Part<T> {
         }
         CompletableFuture<T> arrival = arrival();
         try {
-            return arrival.get();
-        } catch (ExecutionException failed) {
+            return ThreadClock.current().get(arrival, wait);
+        } catch (ExecutionException | TimeoutException failed) {
             throw away(failed);
         } catch (InterruptedException interrupted) {
             arrival.cancel(false);
@@ -156,8 +157,7 @@ public final class Part<T> {
             return arrival;
         }
         waiting.add(arrival);
-        arrival.orTimeout(wait.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((came, failure) -> waiting.remove(arrival));
+        ThreadClock.current().orTimeout(arrival, wait).whenComplete((came, failure) -> waiting.remove(arrival));
         T came = now(); // since it was looked for
         if (came != null) {
             arrival.complete(came);
@@ -181,7 +181,7 @@ public final class Part<T> {
     /** Tells everybody who waits or listens. */
     void changed(@Nullable T now) {
         if (now != null) {
-            waiting.forEach(arrival -> arrival.complete(now));
+            List.copyOf(waiting).forEach(arrival -> arrival.complete(now));
         }
         listeners.forEach(Runnable::run);
     }
@@ -190,7 +190,7 @@ public final class Part<T> {
     void close() {
         closed = true;
         listeners.clear();
-        waiting.forEach(arrival -> arrival.completeExceptionally(stopping()));
+        List.copyOf(waiting).forEach(arrival -> arrival.completeExceptionally(stopping()));
     }
 
     private ClusterException stopping() {

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -40,6 +39,7 @@ import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.CallerWaits;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.PlacementRules;
@@ -70,6 +70,7 @@ final class RequestChanges {
     private final Quotas quotas;
     private final OwnWrites ownWrites;
     private final Workers workers;
+    private final Executors executors;
     private final InstantSource clock;
     private final Part<ClusterConfig> config;
     private final AtomicLong lastStamp = new AtomicLong();
@@ -96,7 +97,8 @@ final class RequestChanges {
         quotas = services.quotas();
         ownWrites = services.ownWrites();
         workers = services.workers();
-        clock = services.executors().clock();
+        executors = services.executors();
+        clock = executors.clock();
         config = services.parts().of(ClusterConfig.class);
     }
 
@@ -375,7 +377,7 @@ final class RequestChanges {
     private long stamp(long unit) {
         Instant now = clock.instant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        long random = ThreadLocalRandom.current().nextLong(unit);
+        long random = executors.random().nextLong(unit);
         return lastStamp.updateAndGet(last -> Math.max(nanos / unit, last / unit + 1) * unit + random);
     }
 }

@@ -19,7 +19,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -28,6 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.KeyedLock;
 import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -52,7 +52,7 @@ final class SharedPins implements RequestedPins {
     private final Part<PinState> state;
     private final Part<RequestedPinStore> store;
     private final Part<PinSizes> sizes;
-    private final Map<Cid, CompletableFuture<Boolean>> busy = new ConcurrentHashMap<>();
+    private final KeyedLock<Cid> busy = new KeyedLock<>();
 
     /** The pins that this peer has begun to remove, as it saw them. */
     private final Map<Cid, Release> releasing = new ConcurrentHashMap<>();
@@ -70,18 +70,7 @@ final class SharedPins implements RequestedPins {
 
     /** Runs a task while no other runs for the CID. It must not be nested. */
     <T> T locked(Cid cid, Supplier<T> task) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        for (CompletableFuture<Boolean> other = busy.putIfAbsent(cid, done);
-                other != null;
-                other = busy.putIfAbsent(cid, done)) {
-            Waits.await(other, WRITE_TIMEOUT, "an earlier change of " + cid);
-        }
-        try {
-            return task.get();
-        } finally {
-            busy.remove(cid);
-            done.complete(true);
-        }
+        return busy.call(cid, task);
     }
 
     @Nullable
@@ -257,12 +246,12 @@ final class SharedPins implements RequestedPins {
     /** Forgets the removals that are over but were never reported, because a concurrent write has kept the pin. */
     void forgetReleases() {
         Instant old = clock.instant().minus(UpkeepTurns.PATIENCE);
-        releasing.values().removeIf(release -> release.began.isBefore(old) && !busy.containsKey(release.pin.cid()));
+        releasing.values().removeIf(release -> release.began.isBefore(old) && !busy.isHeld(release.pin.cid()));
     }
 
     /** Whether a change of the CID is running on this peer. */
     boolean isLocked(Cid cid) {
-        return busy.containsKey(cid);
+        return busy.isHeld(cid);
     }
 
     @Override

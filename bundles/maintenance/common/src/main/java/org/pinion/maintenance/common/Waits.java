@@ -18,10 +18,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.ThreadClock;
 
 /** Bounded waits, for lanes and workers that may block. */
 public final class Waits {
@@ -35,7 +35,7 @@ public final class Waits {
      */
     public static <T> T await(CompletionStage<T> work, Duration limit, String what) {
         try {
-            return work.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return ThreadClock.current().get(work.toCompletableFuture(), limit);
         } catch (ExecutionException | CancellationException e) {
             throw ClusterException.of(e);
         } catch (TimeoutException e) {
@@ -53,6 +53,16 @@ public final class Waits {
             return await(future, limit, what);
         } finally {
             future.cancel(true);
+        }
+    }
+
+    /** Waits for that long between two polls, and returns false if {@code stop} completes or the thread is interrupted first. */
+    public static boolean pause(Duration time, CompletableFuture<?> stop) {
+        try {
+            await(stop, time, "a pause");
+            return false;
+        } catch (ClusterException e) {
+            return e.code() == ErrorCode.TIMEOUT;
         }
     }
 }

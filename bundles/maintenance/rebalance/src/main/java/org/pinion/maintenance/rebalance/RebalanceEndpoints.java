@@ -15,7 +15,7 @@ package org.pinion.maintenance.rebalance;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.pinion.maintenance.rebalance.plan.RebalancePlanner;
@@ -45,7 +45,7 @@ final class RebalanceEndpoints implements AutoCloseable {
     private final RebalanceService service;
     private final RebalanceDocuments documents;
     private final Semaphore watches = new Semaphore(MAX_WATCHES);
-    private final CountDownLatch shutdown = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> shutdown = new CompletableFuture<>();
 
     RebalanceEndpoints(RebalanceService service, RebalanceDocuments documents) {
         this.service = service;
@@ -129,6 +129,6 @@ final class RebalanceEndpoints implements AutoCloseable {
     /** Ends the responses that wait. */
     @Override
     public void close() {
-        shutdown.countDown();
+        shutdown.complete(true);
     }
 }

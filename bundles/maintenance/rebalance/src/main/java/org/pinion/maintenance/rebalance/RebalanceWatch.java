@@ -13,9 +13,10 @@
  */
 package org.pinion.maintenance.rebalance;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.maintenance.rebalance.run.RebalanceService;
 import org.pinion.maintenance.rebalance.run.RebalanceStatus;
 import org.pinion.maintenance.rebalance.run.RebalanceStatus.State;
@@ -26,7 +27,7 @@ import org.pinion.spi.flow.Cursor;
 
 /** Streams the status of a rebalance until it ends, and fails unless it ends as done. Reading blocks. */
 final class RebalanceWatch implements Cursor<RebalanceStatus> {
-    private static final long POLL_MILLIS = 500;
+    private static final Duration POLL = Duration.ofMillis(500);
 
     /** An unchanged status is repeated after this many polls, so that a client that has left is noticed. */
     private static final int POLLS_PER_HEARTBEAT = 40;
@@ -34,13 +35,13 @@ final class RebalanceWatch implements Cursor<RebalanceStatus> {
     private static final int POLLS_PER_PROGRESS = 4;
 
     private final RebalanceService service;
-    private final CountDownLatch shutdown;
+    private final CompletableFuture<?> shutdown;
     private final Runnable onClose;
     private RebalanceStatus status;
     private boolean begun;
     private boolean closed;
 
-    RebalanceWatch(RebalanceService service, RebalanceStatus first, CountDownLatch shutdown, Runnable onClose) {
+    RebalanceWatch(RebalanceService service, RebalanceStatus first, CompletableFuture<?> shutdown, Runnable onClose) {
         this.service = service;
         this.status = first;
         this.shutdown = shutdown;
@@ -78,12 +79,8 @@ final class RebalanceWatch implements Cursor<RebalanceStatus> {
     }
 
     private void pause() {
-        try {
-            if (!shutdown.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                return;
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+        if (Waits.pause(POLL, shutdown)) {
+            return;
         }
         throw new ClusterException(
                 ErrorCode.UNAVAILABLE,

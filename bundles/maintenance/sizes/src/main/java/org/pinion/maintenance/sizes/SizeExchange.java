@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -161,7 +162,7 @@ final class SizeExchange implements QueryHandler {
             boolean skipped = failure != null && failure.retryNanos() - now > 0;
             return skipped || peer.equals(self) || !members.isAlive(peer) || !isTrusted(peer);
         });
-        Collections.shuffle(peers);
+        Collections.shuffle(peers, new Random(executors.random().nextLong()));
         return peers;
     }
 

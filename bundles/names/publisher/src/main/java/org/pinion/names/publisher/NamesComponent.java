@@ -122,7 +122,7 @@ public final class NamesComponent {
                 parts.of(PeerQueries.class),
                 () -> clock.instant().plus(settings.lifetime()));
         VersionPins pins = new VersionPins(parts, lookup, executors, this::pinLost);
-        NamePublisher publisher = new NamePublisher(self, store, secrets, peers, signer, clock, events);
+        NamePublisher publisher = new NamePublisher(self, store, secrets, peers, signer, executors, events);
         Republisher republisher = new Republisher(store, publisher, signer, peers, parts, executors);
         follower = new NameFollower(self, store, pins, parts, executors, events);
         upkeep = new NameUpkeep(

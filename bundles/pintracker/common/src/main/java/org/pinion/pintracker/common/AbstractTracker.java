@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,6 +42,7 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
@@ -342,7 +342,7 @@ public abstract class AbstractTracker
 
     @Override
     public final Cursor<Cid> retained() {
-        engine.changesProcessed().join();
+        ThreadClock.current().join(engine.changesProcessed());
         return engine.retention().index().list(null).filter(cid -> isPinned(rows.get(cid)));
     }
 
@@ -410,7 +410,7 @@ public abstract class AbstractTracker
 
     @Override
     public Cursor<PinInfo> statusAll(StatusFilter filter) {
-        engine.changesProcessed().join();
+        ThreadClock.current().join(engine.changesProcessed());
         return statuses.all(filter);
     }
 
@@ -454,9 +454,8 @@ public abstract class AbstractTracker
 
     private boolean retried(Cid cid) {
         try {
-            return engine.retry(cid, false)
-                    .orTimeout(RETRY_WAIT.toSeconds(), TimeUnit.SECONDS)
-                    .join();
+            ThreadClock clock = ThreadClock.current();
+            return clock.join(clock.orTimeout(engine.retry(cid, false), RETRY_WAIT));
         } catch (RuntimeException e) {
             throw ClusterException.of(e);
         }

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
@@ -286,7 +286,7 @@ final class PinsetCatchUp {
 
     private static void await(CompletableFuture<Void> done, Duration atMost) {
         try {
-            done.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            ThreadClock.current().get(done, atMost);
         } catch (TimeoutException e) {
             throw new ClusterException(
                     ErrorCode.TIMEOUT, "the IPFS node did not list its pins within " + atMost.toSeconds() + " s", e);

@@ -22,8 +22,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Call;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
@@ -43,9 +45,10 @@ public final class ManualExecutors implements Executors, Workloads {
     private long doneByClosed;
     private boolean paused;
     private boolean draining;
+    private @Nullable Executor running;
 
     /** What waits, and the lane or pool that was asked for it. */
-    private record Task(Executor owner, Runnable work) {}
+    private record Task(Executor owner, Runnable work, boolean bounded) {}
 
     /** A lane or pool that is open, and how many of its tasks ended. */
     private static final class Made {
@@ -53,6 +56,8 @@ public final class ManualExecutors implements Executors, Workloads {
         final int threads;
         final int maxQueued;
         long done;
+        long refused;
+        int waiting;
 
         Made(String name, int threads, int maxQueued) {
             this.name = name;
@@ -84,9 +89,15 @@ public final class ManualExecutors implements Executors, Workloads {
     }
 
     private void run(Task task) {
+        if (task.bounded && open.containsKey(task.owner)) {
+            Objects.requireNonNull(open.get(task.owner)).waiting--;
+        }
+        Executor outer = running;
+        running = task.owner;
         try {
             task.work.run();
         } finally {
+            running = outer;
             Made owner = open.get(task.owner);
             if (owner == null) {
                 doneByClosed++;
@@ -106,7 +117,7 @@ public final class ManualExecutors implements Executors, Workloads {
         doneByClosed += made == null ? 0 : made.done;
     }
 
-    /** As of those that work: nothing is refused here, and no time passes in a task. */
+    /** No time passes in a task here. */
     @Override
     public List<Workload> workloads() {
         List<Workload> all = new ArrayList<>();
@@ -124,12 +135,39 @@ public final class ManualExecutors implements Executors, Workloads {
 
     private static Workload workload(Made made, int waiting) {
         return new Workload(
-                made.name, made.threads, made.maxQueued, waiting, 0, Duration.ZERO, made.done, 0, Duration.ZERO);
+                made.name,
+                made.threads,
+                made.maxQueued,
+                waiting,
+                0,
+                Duration.ZERO,
+                made.done,
+                made.refused,
+                Duration.ZERO);
     }
 
-    private void accept(Executor owner, Runnable work) {
-        tasks.add(new Task(owner, work));
+    /** A pool would hand {@code threads} tasks to its threads, where they do not count against its bound. */
+    private void accept(Executor owner, String name, int threads, Runnable work) {
+        Made made = open.get(owner);
+        if (made == null) {
+            throw new RejectedExecutionException(name + " is closed");
+        }
+        if (made.waiting - threads >= made.maxQueued) {
+            made.refused++;
+            throw new RejectedExecutionException(name + " is full: " + made.maxQueued + " tasks wait");
+        }
+        made.waiting++;
+        tasks.add(new Task(owner, work, true));
         drain();
+    }
+
+    private boolean acceptAlways(Executor owner, Runnable work) {
+        if (!open.containsKey(owner)) {
+            return false;
+        }
+        tasks.add(new Task(owner, work, false));
+        drain();
+        return true;
     }
 
     private void drop(Executor owner, String name) {
@@ -172,7 +210,7 @@ public final class ManualExecutors implements Executors, Workloads {
             }
             timers.remove(due);
             now = due.at;
-            accept(due.owner, due.task);
+            acceptAlways(due.owner, due.task);
         }
     }
 
@@ -185,24 +223,35 @@ public final class ManualExecutors implements Executors, Workloads {
     public Lane lane(String name, int maxQueued) {
         Lane lane = new Lane() {
             @Override
-            public void assertInside() {}
+            public void assertInside() {
+                if (!equals(running)) {
+                    throw new IllegalStateException("must run in lane " + name);
+                }
+            }
+
+            @Override
+            public boolean executeAlways(Runnable task) {
+                return acceptAlways(this, task);
+            }
 
             @Override
             public Cancellable schedule(Duration delay, Runnable task) {
                 Timer timer = new Timer(now.plus(delay), this, task);
-                timers.add(timer);
+                if (open.containsKey(this)) {
+                    timers.add(timer);
+                }
                 return () -> timers.remove(timer);
             }
 
             @Override
             public void close(Duration atMost) {
-                timers.clear();
+                timers.removeIf(timer -> timer.owner == this);
                 closed(this);
             }
 
             @Override
             public void execute(Runnable task) {
-                ManualExecutors.this.accept(this, task);
+                accept(this, name, 0, task);
             }
         };
         return made(lane, new Made(name, 1, maxQueued));
@@ -219,7 +268,7 @@ public final class ManualExecutors implements Executors, Workloads {
 
             @Override
             public void execute(Runnable task) {
-                ManualExecutors.this.accept(this, task);
+                accept(this, name, maxThreads, task);
             }
         };
         return made(workers, new Made(name, maxThreads, maxQueued));

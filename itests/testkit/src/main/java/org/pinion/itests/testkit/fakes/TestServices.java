@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -44,18 +47,23 @@ import org.pinion.spi.part.Parts;
  */
 public final class TestServices {
     private static final String WAIT_MILLIS = "100";
+    private static final Map<String, Predicate<Registered<?>>> FILTERS = new ConcurrentHashMap<>();
+    private static final Pattern BY_TYPE = Pattern.compile("\\(objectClass=([\\w.$]+)\\)");
+
+    private record Subscription(ServiceListener listener, Predicate<Registered<?>> filter) {}
 
     private final List<Registered<?>> registered = new CopyOnWriteArrayList<>();
-    private final Map<ServiceListener, Filter> listeners = new ConcurrentHashMap<>();
+    private final List<Subscription> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, String> properties = new ConcurrentHashMap<>(Map.of(Parts.WAIT, WAIT_MILLIS));
     private final BundleContext context = (BundleContext) Proxy.newProxyInstance(
             TestServices.class.getClassLoader(),
             new Class<?>[] {BundleContext.class},
             (self, method, arguments) -> switch (method.getName()) {
                 case "getProperty" -> properties.get((String) arguments[0]);
+                case "createFilter" -> FrameworkUtil.createFilter((String) arguments[0]);
                 case "registerService" -> register(arguments);
                 case "addServiceListener" -> listen((ServiceListener) arguments[0], (String) arguments[1]);
-                case "removeServiceListener" -> listeners.remove(arguments[0]) == null ? null : null;
+                case "removeServiceListener" -> listeners.removeIf(one -> one.listener == arguments[0]);
                 case "getServiceReferences" -> find((String) arguments[0], (String) arguments[1]);
                 case "getService" -> ((Registered<?>) arguments[0]).use();
                 case "ungetService" -> ((Registered<?>) arguments[0]).unuse();
@@ -130,16 +138,29 @@ public final class TestServices {
     }
 
     private @Nullable Object listen(ServiceListener listener, String filter) throws InvalidSyntaxException {
-        listeners.put(listener, FrameworkUtil.createFilter(filter));
+        listeners.add(new Subscription(listener, parse(filter)));
         return null;
+    }
+
+    /** A simulation starts thousands of peers, and nearly all their filters name only a type. */
+    private static Predicate<Registered<?>> parse(String text) throws InvalidSyntaxException {
+        Predicate<Registered<?>> parsed = FILTERS.get(text);
+        if (parsed == null) {
+            Matcher simple = BY_TYPE.matcher(text);
+            String type = simple.matches() ? simple.group(1) : null;
+            Filter filter = FrameworkUtil.createFilter(text);
+            parsed = type == null ? one -> filter.match(one) : one -> one.types.contains(type);
+            FILTERS.put(text, parsed);
+        }
+        return parsed;
     }
 
     private ServiceReference<?> @Nullable [] find(@Nullable String type, @Nullable String filter)
             throws InvalidSyntaxException {
-        Filter wanted = filter == null ? null : FrameworkUtil.createFilter(filter);
+        Predicate<Registered<?>> wanted = filter == null ? null : parse(filter);
         List<ServiceReference<?>> found = new ArrayList<>();
         for (Registered<?> one : registered) {
-            if ((type == null || one.types.contains(type)) && (wanted == null || wanted.match(one))) {
+            if ((type == null || one.types.contains(type)) && (wanted == null || wanted.test(one))) {
                 found.add(one);
             }
         }
@@ -185,9 +206,9 @@ public final class TestServices {
 
         private void tell(int type) {
             ServiceEvent event = new ServiceEvent(type, this);
-            listeners.forEach((listener, filter) -> {
-                if (filter.match(this)) {
-                    listener.serviceChanged(event);
+            listeners.forEach(one -> {
+                if (one.filter.test(this)) {
+                    one.listener.serviceChanged(event);
                 }
             });
         }

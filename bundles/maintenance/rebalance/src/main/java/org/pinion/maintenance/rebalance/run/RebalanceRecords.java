@@ -14,6 +14,7 @@
 package org.pinion.maintenance.rebalance.run;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
@@ -24,12 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.ClusterRecords;
 
@@ -128,10 +129,12 @@ public final class RebalanceRecords {
         fields.forEach(
                 (name, value) -> lines.append(name).append('=').append(value).append('\n'));
         try {
-            records.get()
-                    .put(TABLE, key, lines.toString().getBytes(StandardCharsets.UTF_8))
-                    .toCompletableFuture()
-                    .get(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            ThreadClock.current()
+                    .get(
+                            records.get()
+                                    .put(TABLE, key, lines.toString().getBytes(StandardCharsets.UTF_8))
+                                    .toCompletableFuture(),
+                            Duration.ofSeconds(WRITE_TIMEOUT_SECONDS));
         } catch (ExecutionException failed) {
             throw ClusterException.of(failed);
         } catch (TimeoutException slow) {

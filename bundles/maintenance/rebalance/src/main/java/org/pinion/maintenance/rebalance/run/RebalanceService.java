@@ -18,7 +18,6 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.PeerId;
@@ -26,6 +25,7 @@ import org.pinion.maintenance.rebalance.plan.RebalancePlan;
 import org.pinion.maintenance.rebalance.run.RebalanceStatus.State;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.ThreadClock;
 
 /** What an operator can do at any peer. Any thread that may block. */
 public final class RebalanceService {
@@ -117,10 +117,10 @@ public final class RebalanceService {
         }
         String peer = "the controlling peer " + parts.name(controller);
         try {
-            RebalanceStatus remote = RebalanceStatus.ofDocument(parts.queries()
-                    .get()
-                    .call(controller, STATUS_QUERY, Map.of(), QUERY_TIMEOUT)
-                    .get(2 * QUERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            RebalanceStatus remote = RebalanceStatus.ofDocument(ThreadClock.current()
+                    .get(
+                            parts.queries().get().call(controller, STATUS_QUERY, Map.of(), QUERY_TIMEOUT),
+                            QUERY_TIMEOUT.multipliedBy(2)));
             if (remote.id().equals(local.id())) {
                 return local.state().isActive() ? remote : local;
             }

@@ -257,7 +257,14 @@ public final class NameEndpoints implements EndpointProvider {
         // A rollback must not move content from one quota to another.
         String owner =
                 withCid(history.keptVersions(), cid).map(NameVersion::owner).orElseGet(() -> NameRequests.owner(call));
-        return PublishAttempt.start(cid, now, now.plus(timeout), requests.author(call), policy, SourceSequences.NONE)
+        return PublishAttempt.start(
+                        executors.random(),
+                        cid,
+                        now,
+                        now.plus(timeout),
+                        requests.author(call),
+                        policy,
+                        SourceSequences.NONE)
                 .ownedBy(owner);
     }
 

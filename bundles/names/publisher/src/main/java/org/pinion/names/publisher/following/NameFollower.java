@@ -223,6 +223,7 @@ public final class NameFollower implements AutoCloseable {
             store.put(
                     history.name(),
                     PublishAttempt.start(
+                            executors.random(),
                             resolved.cid,
                             now(),
                             PublishAttempt.NO_DEADLINE,

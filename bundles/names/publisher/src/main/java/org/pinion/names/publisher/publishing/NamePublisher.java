@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.maintenance.common.KeyedLock;
 import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
 import org.pinion.names.publisher.keys.SealingSecrets;
@@ -35,6 +36,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,12 +44,17 @@ import org.slf4j.LoggerFactory;
 public final class NamePublisher {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
 
+    /** All names share one lock, because an imported key is compared with the keys of all of them. */
+    private static final String NAMES = "a name";
+
     private final PeerId self;
     private final NameStore store;
     private final SealingSecrets secrets;
     private final PublishingPeers peers;
     private final RecordSigner signer;
+    private final Executors executors;
     private final InstantSource clock;
+    private final KeyedLock<String> lock = new KeyedLock<>();
     private final EventLog events;
 
     /** Publishes as the peer {@code self}. */
@@ -57,14 +64,15 @@ public final class NamePublisher {
             SealingSecrets secrets,
             PublishingPeers peers,
             RecordSigner signer,
-            InstantSource clock,
+            Executors executors,
             EventLog events) {
         this.self = self;
         this.store = store;
         this.secrets = secrets;
         this.peers = peers;
         this.signer = signer;
-        this.clock = clock;
+        this.executors = executors;
+        clock = executors.clock();
         this.events = events;
     }
 
@@ -107,11 +115,11 @@ public final class NamePublisher {
      * @param origin the origin of the version that a rollback restores; empty otherwise
      */
     NameVersion switchTo(String name, PublishAttempt attempt, OptionalLong origin) {
-        if (generateKeyIfMissing(name)) {
+        if (lock.call(NAMES, () -> generateKeyIfMissing(name))) {
             // The name must outlive this peer from its first version on.
             peers.survey();
         }
-        NameVersion version = append(name, attempt, origin);
+        NameVersion version = lock.call(NAMES, () -> append(name, attempt, origin));
         announce(
                 "name.switched",
                 name,
@@ -119,7 +127,7 @@ public final class NamePublisher {
         return version;
     }
 
-    private synchronized boolean generateKeyIfMissing(String name) {
+    private boolean generateKeyIfMissing(String name) {
         if (!store.get(name).keys().isEmpty()) {
             return false;
         }
@@ -128,7 +136,7 @@ public final class NamePublisher {
         return true;
     }
 
-    private synchronized NameVersion append(String name, PublishAttempt attempt, OptionalLong origin) {
+    private NameVersion append(String name, PublishAttempt attempt, OptionalLong origin) {
         VersionHistory history = store.get(name);
         long sequence = history.nextSequence(clock.instant(), self);
         NameVersion version =
@@ -138,11 +146,15 @@ public final class NamePublisher {
     }
 
     /** Publishes the live content again with a higher sequence, which supersedes every other record of the name's keys. */
-    synchronized void supersede(String name) {
+    void supersede(String name) {
+        lock.run(NAMES, () -> appendLiveAgain(name));
+    }
+
+    private void appendLiveAgain(String name) {
         store.get(name).live().ifPresent(live -> {
             Instant now = clock.instant();
             PublishAttempt again = PublishAttempt.start(
-                            live.cid(), now, now, live.author(), live.policy(), live.source())
+                            executors.random(), live.cid(), now, now, live.author(), live.policy(), live.source())
                     .ownedBy(live.owner());
             append(name, again, OptionalLong.of(live.origin()));
         });
@@ -160,12 +172,15 @@ public final class NamePublisher {
     }
 
     /** Ends all versions of a name. Its keys stay, so that publishing it again gives the same address. */
-    public synchronized void remove(String name) {
-        VersionHistory history = store.get(name);
-        NameVersion live = history.live().orElseThrow(() -> unknown(name));
-        store.put(
-                name, new NameHead(history.nextSequence(clock.instant(), self), false, clock.instant(), live.policy()));
-        announce("name.removed", name, name + " was removed");
+    public void remove(String name) {
+        lock.run(NAMES, () -> {
+            VersionHistory history = store.get(name);
+            NameVersion live = history.live().orElseThrow(() -> unknown(name));
+            store.put(
+                    name,
+                    new NameHead(history.nextSequence(clock.instant(), self), false, clock.instant(), live.policy()));
+            announce("name.removed", name, name + " was removed");
+        });
     }
 
     /**
@@ -174,13 +189,13 @@ public final class NamePublisher {
      * @param lastSequence the highest sequence that was signed with the key
      */
     public NameKey importKey(String name, PrivateKey key, long lastSequence) {
-        NameKey imported = addKey(name, key, lastSequence);
+        NameKey imported = lock.call(NAMES, () -> addKey(name, key, lastSequence));
         peers.survey();
         announce("name.key.imported", name, name + " has the address " + imported.path());
         return imported;
     }
 
-    private synchronized NameKey addKey(String name, PrivateKey key, long lastSequence) {
+    private NameKey addKey(String name, PrivateKey key, long lastSequence) {
         PeerId ipnsName = PeerId.of(key);
         long last = lastSequence;
         for (VersionHistory other : store.all()) {
@@ -196,7 +211,7 @@ public final class NamePublisher {
         }
         NameKey imported = new NameKey(ipnsName, clock.instant(), true, last, secrets.seal(key));
         store.put(name, imported);
-        supersede(name);
+        appendLiveAgain(name);
         return imported;
     }
 
@@ -212,16 +227,19 @@ public final class NamePublisher {
     }
 
     /** Deletes the keys of a name that has no versions. */
-    public synchronized void deleteKeys(String name) {
-        VersionHistory history = store.get(name);
-        if (history.keys().isEmpty()) {
-            throw unknown(name);
-        }
-        if (history.live().isPresent() || !history.running(clock.instant()).isEmpty()) {
-            throw new HttpStatusException(409, name + " is published; remove it first with \"name rm " + name + "\"");
-        }
-        history.keys().forEach(key -> store.delete(name, key));
-        announce("name.key.deleted", name, "the key of " + name + " was deleted");
+    public void deleteKeys(String name) {
+        lock.run(NAMES, () -> {
+            VersionHistory history = store.get(name);
+            if (history.keys().isEmpty()) {
+                throw unknown(name);
+            }
+            if (history.live().isPresent() || !history.running(clock.instant()).isEmpty()) {
+                throw new HttpStatusException(
+                        409, name + " is published; remove it first with \"name rm " + name + "\"");
+            }
+            history.keys().forEach(key -> store.delete(name, key));
+            announce("name.key.deleted", name, "the key of " + name + " was deleted");
+        });
     }
 
     /** The failure for a name that does not exist. */

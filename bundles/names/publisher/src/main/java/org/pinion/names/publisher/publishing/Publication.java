@@ -17,10 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Waits;
 import org.pinion.names.publisher.pins.ReplicationCheck;
 import org.pinion.names.publisher.pins.VersionPins;
 import org.pinion.names.publisher.store.NameVersion;
@@ -46,7 +46,7 @@ public final class Publication implements Cursor<Publication.Progress> {
     private final QuotaCheck quota;
     private final Executors executors;
     private final Request request;
-    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     private final long startedNanos;
     private long checkedNanos;
     private boolean reported;
@@ -88,7 +88,7 @@ public final class Publication implements Cursor<Publication.Progress> {
 
     /** Ends the wait from any thread. */
     public void cancel() {
-        cancelled.countDown();
+        cancelled.complete(true);
     }
 
     @Override
@@ -124,7 +124,7 @@ public final class Publication implements Cursor<Publication.Progress> {
             ready = quota.allowsSwitch(copies.areEnough());
             checkedNanos = executors.nanoTime();
             reported = true;
-            if (cancelled.getCount() == 0) {
+            if (cancelled.isDone()) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, INTERRUPTED);
             }
             Duration timeout = Duration.between(attempt.started(), attempt.deadline());
@@ -144,13 +144,8 @@ public final class Publication implements Cursor<Publication.Progress> {
 
     /** Waits until that long after the last check. */
     private void pause(long nanos) {
-        try {
-            if (cancelled.await(checkedNanos + nanos - executors.nanoTime(), TimeUnit.NANOSECONDS)) {
-                throw new ClusterException(ErrorCode.UNAVAILABLE, INTERRUPTED);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, INTERRUPTED, e);
+        if (!Waits.pause(Duration.ofNanos(checkedNanos + nanos - executors.nanoTime()), cancelled)) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, INTERRUPTED);
         }
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.maintenance.common.Documents;
 
@@ -48,8 +49,15 @@ public record PublishAttempt(
 
     /** A new attempt with a random ID and without an owner. */
     public static PublishAttempt start(
-            Cid cid, Instant now, Instant deadline, String author, VersionPolicy policy, SourceSequences source) {
-        return new PublishAttempt(UUID.randomUUID().toString(), cid, now, deadline, author, "", 0, policy, source, "");
+            RandomGenerator random,
+            Cid cid,
+            Instant now,
+            Instant deadline,
+            String author,
+            VersionPolicy policy,
+            SourceSequences source) {
+        UUID id = new UUID(random.nextLong(), random.nextLong());
+        return new PublishAttempt(id.toString(), cid, now, deadline, author, "", 0, policy, source, "");
     }
 
     /** This attempt with an owner. */

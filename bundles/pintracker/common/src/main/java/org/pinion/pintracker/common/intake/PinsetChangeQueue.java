@@ -18,7 +18,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -26,6 +25,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.ThreadClock;
 import org.slf4j.Logger;
 
 /**
@@ -119,7 +119,7 @@ public final class PinsetChangeQueue {
         } catch (RejectedExecutionException fullOrClosed) {
             done.complete(null); // the caller proceeds with the current state
         }
-        return done.completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        return ThreadClock.current().completeOnTimeout(done, MAX_WAIT);
     }
 
     private void drain() {
