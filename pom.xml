@@ -117,6 +117,7 @@
     <module>archetype/parent</module>
     <module>archetype</module>
     <module>itests/testkit</module>
+    <module>itests/simulator</module>
     <module>itests/architecture</module>
     <module>itests/container</module>
     <module>itests/acceptance</module>

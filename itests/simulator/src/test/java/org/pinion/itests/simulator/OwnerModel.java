@@ -1,0 +1,254 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.Pin;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+
+/**
+ * What the commands so far oblige the cluster to keep. It knows only which commands began and which were acknowledged, and shares no
+ * code with the product. An owner <em>must</em> have its content from an acknowledged claim until a command begins that could end it,
+ * and <em>may</em> have it from the start of a claim until an end that was acknowledged with no concurrent command.
+ */
+final class OwnerModel {
+    private final SimulatedCluster cluster;
+    private final Map<Cid, Subject> subjects = new TreeMap<>();
+    private final List<Command> unsettled = new ArrayList<>();
+
+    /** The least that an owner has asked for. */
+    record Promise(int copies, boolean recursive, Instant until) {
+        Promise weakest(Promise other) {
+            return new Promise(
+                    Math.min(copies, other.copies),
+                    recursive && other.recursive,
+                    until.isBefore(other.until) ? until : other.until);
+        }
+    }
+
+    private static final class Subject {
+        /** The terms of the owners that may exist. */
+        final Map<String, Promise> may = new TreeMap<>();
+
+        final Set<String> must = new TreeSet<>();
+
+        /** The owners for which the cluster has had a copy, since when nobody else provides the content. */
+        final Set<String> stored = new TreeSet<>();
+    }
+
+    /** A command, from its start until all peers know its effect. */
+    static final class Command {
+        private final List<Cid> cids;
+        private Predicate<String> ends = owner -> false;
+        private Runnable onSuccess = () -> {};
+        private Runnable ifAlone = () -> {};
+        private final List<Command> rivals = new ArrayList<>();
+        private boolean alone = true;
+        private boolean succeeded;
+        private boolean over;
+
+        private Command(List<Cid> cids) {
+            this.cids = cids;
+        }
+
+        void finish(boolean success) {
+            over = true;
+            succeeded = success;
+            if (success) {
+                onSuccess.run();
+            }
+        }
+
+        boolean isOver() {
+            return over;
+        }
+    }
+
+    OwnerModel(SimulatedCluster cluster, List<Cid> cids) {
+        this.cluster = cluster;
+        cids.forEach(cid -> subjects.put(cid, new Subject()));
+        cluster.content.onDeletion = this::checkCopies;
+    }
+
+    private Command begin(List<Cid> cids) {
+        Command command = new Command(cids);
+        for (Command other : unsettled) {
+            if (!Collections.disjoint(cids, other.cids)) {
+                command.alone = false;
+                other.alone = false;
+                if (!other.over) {
+                    command.rivals.add(other);
+                    other.rivals.add(command);
+                }
+            }
+        }
+        unsettled.add(command);
+        return command;
+    }
+
+    /** How far the acknowledgement of a claim binds the cluster. */
+    enum Force {
+        /** It replaces the owner's terms. */
+        REPLACES,
+        /** It keeps what it does not name of the owner's terms. */
+        MERGES,
+        /** It may find nothing to write in the peer's own state, so it binds only if that is current. */
+        IF_CURRENT,
+        /** A quota may refuse it afterwards. */
+        NONE
+    }
+
+    Command claim(String owner, List<Cid> cids, Promise promise, Force force) {
+        Command command = begin(cids);
+        for (Cid cid : cids) {
+            subjects.get(cid).may.merge(owner, promise, Promise::weakest);
+            cluster.content.withdrawn.remove(cid);
+        }
+        command.onSuccess = () -> {
+            if (force != Force.NONE
+                    && (force != Force.IF_CURRENT || command.alone)
+                    && command.rivals.stream().noneMatch(rival -> rival.ends.test(owner))) {
+                cids.forEach(cid -> subjects.get(cid).must.add(owner));
+            }
+        };
+        if (force == Force.REPLACES) {
+            command.ifAlone = () -> cids.forEach(cid -> subjects.get(cid).may.put(owner, promise));
+        }
+        return command;
+    }
+
+    /** A command that may end some owners, and certainly ends others if it succeeds. */
+    Command end(List<Cid> cids, Predicate<String> possibly, Predicate<String> certainly) {
+        Command command = begin(cids);
+        command.ends = possibly;
+        cids.forEach(cid -> release(cid, possibly));
+        command.ifAlone =
+                () -> cids.forEach(cid -> subjects.get(cid).may.keySet().removeIf(certainly));
+        return command;
+    }
+
+    /** A claim that ends the owner's claims on all other content. Of concurrent ones any can win. */
+    Command replace(String owner, Cid cid, Promise promise, Predicate<String> possibly) {
+        boolean contested = unsettled.stream().anyMatch(other -> other.ends.test(owner));
+        Command command = end(List.copyOf(subjects.keySet()), possibly, none -> false);
+        cluster.content.withdrawn.remove(cid);
+        command.onSuccess = () -> {
+            if (!contested && command.rivals.stream().noneMatch(rival -> rival.ends.test(owner))) {
+                subjects.get(cid).may.put(owner, promise);
+                subjects.get(cid).must.add(owner);
+            }
+        };
+        return command;
+    }
+
+    void release(Cid cid, Predicate<String> owners) {
+        subjects.get(cid).must.removeIf(owners);
+        subjects.get(cid).stored.removeIf(owners);
+    }
+
+    /** A restore can bring back any owner with any terms that it once had. */
+    void weaken(Cid cid, List<String> owners, Promise promise) {
+        owners.forEach(owner -> subjects.get(cid).may.merge(owner, promise, Promise::weakest));
+    }
+
+    /** Checks safety. It runs after every step, and at every deletion of a copy. */
+    void check() {
+        boolean quiet = cluster.isConverged() && unsettled.stream().allMatch(Command::isOver);
+        if (quiet) {
+            unsettled.stream()
+                    .filter(command -> command.succeeded && command.alone)
+                    .forEach(command -> command.ifAlone.run());
+            unsettled.clear();
+        }
+        subjects.forEach((cid, subject) -> {
+            checkCopies(cid);
+            if (quiet && !subject.must.isEmpty()) {
+                running().forEach(peer -> demand(peer.pin(cid).isPresent(), cid, "is not in the pin set of " + peer));
+                if (running().anyMatch(peer -> !peer.pin(cid).orElseThrow().isRemote(peer.id) && isPinned(peer, cid))
+                        && subject.must.stream().anyMatch(owner -> subject.may.get(owner).recursive)) {
+                    subject.stored.addAll(subject.must);
+                    cluster.content.withdrawn.add(cid);
+                }
+            }
+        });
+    }
+
+    private Stream<SimulatedPeer> running() {
+        return cluster.peers.stream().filter(SimulatedPeer::isUp);
+    }
+
+    private static boolean isPinned(SimulatedPeer peer, Cid cid) {
+        return peer.node.pins.get(cid) == IpfsPinStatus.RECURSIVE;
+    }
+
+    private void checkCopies(Cid cid) {
+        Subject subject = subjects.get(cid);
+        release(cid, owner -> !subject.may.get(owner).until.isAfter(cluster.now()));
+        subject.stored.removeIf(owner -> !subject.may.get(owner).recursive);
+        demand(subject.stored.isEmpty() || !cluster.content.holders(cid).isEmpty(), cid, "has lost its last copy");
+        if (subject.stored.isEmpty()) {
+            cluster.content.withdrawn.remove(cid);
+        }
+    }
+
+    /** Checks, once all faults are over, that all terms are met and that nothing without an owner remains. */
+    void checkHealed(Set<Cid> published) {
+        subjects.forEach((cid, subject) -> {
+            Pin pin = cluster.peer(0).pin(cid).orElse(null);
+            demand(
+                    running().allMatch(peer -> Objects.equals(peer.pin(cid).orElse(null), pin)),
+                    cid,
+                    "differs between the peers");
+            if (pin == null) {
+                demand(subject.must.isEmpty() && !published.contains(cid), cid, "is not in the pin set");
+                return;
+            }
+            demand(
+                    published.contains(cid)
+                            || subject.may.keySet().stream().anyMatch(owner -> !owner.equals(RandomRun.NAME)),
+                    cid,
+                    "has no owner, but is pinned: " + pin);
+            demand(!pin.isExpired(cluster.now()), cid, "has expired, but is pinned");
+            for (String owner : subject.must) {
+                Promise promise = subject.may.get(owner);
+                long copies = running()
+                        .filter(peer -> promise.recursive ? isPinned(peer, cid) : peer.node.pins.containsKey(cid))
+                        .count();
+                demand(
+                        copies >= promise.copies && !pin.isExpired(promise.until),
+                        cid,
+                        "has " + copies + " copies and misses the terms of " + owner + ", " + promise + ": " + pin);
+            }
+        });
+    }
+
+    private void demand(boolean condition, Cid cid, String fault) {
+        if (!condition) {
+            throw new AssertionError(
+                    "content " + TrackerFakes.number(cid) + " of " + subjects.get(cid).must + " " + fault);
+        }
+    }
+}

@@ -1,0 +1,428 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.simulator.SimulatedCluster.await;
+import static org.pinion.itests.simulator.SimulatedCluster.drain;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.number;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.cluster.PinClaims;
+import org.pinion.spi.consensus.Consensus;
+
+/** One seed: commands of all actors through every write path, mixed with faults, and checked against the {@link OwnerModel}. */
+final class RandomRun {
+    static final String NAME = "name";
+
+    private static final String OPERATOR = "operator";
+
+    /** Stands for whichever owners a restore has brought back. */
+    private static final String RESTORED = "restored";
+
+    private static final String LIMITED = "carol";
+    private static final List<String> USERS = List.of("alice", "bob", LIMITED);
+    private static final List<Cid> CIDS = List.of(cid(0), cid(1), cid(2), cid(3));
+
+    /** The only content that gets expiries within a run. */
+    private static final Cid SHORT_LIVED = cid(0);
+
+    private static final int PEERS = 3;
+    private static final int STEPS = 40;
+    private static final Duration MONTH = Duration.ofDays(30);
+
+    private final SimulatedCluster cluster;
+    private final Random random;
+    private final OwnerModel model;
+    private final RandomFaults faults;
+    private final List<String> steps = new ArrayList<>();
+    private final Map<OwnerModel.Command, SimulatedProcess> inFlight = new LinkedHashMap<>();
+    private final Instant inAMonth;
+    private List<Pin> backup = List.of();
+    private Cid cid = SHORT_LIVED;
+
+    private RandomRun(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        random = cluster.loop.random;
+        model = new OwnerModel(cluster, CIDS);
+        faults = new RandomFaults(cluster, this::log);
+        inAMonth = cluster.in(MONTH);
+    }
+
+    /** Returns the steps, or fails with them. Even seeds run CRDT and odd ones Raft. */
+    static List<String> run(long seed) {
+        try (SimulatedCluster cluster =
+                new SimulatedCluster(seed % 2 == 0 ? SimulatedCluster.Mode.CRDT : SimulatedCluster.Mode.RAFT, seed)) {
+            RandomRun run = new RandomRun(cluster);
+            try {
+                run.run();
+                return run.steps;
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError(
+                        "seed " + seed + " (" + cluster.mode + "): " + e.getMessage() + "\n"
+                                + String.join("\n", run.steps),
+                        e);
+            }
+        }
+    }
+
+    /** Prints the steps of some seeds. */
+    public static void main(String[] seeds) {
+        Stream.of(seeds).forEach(seed -> run(Long.parseLong(seed)).forEach(System.out::println));
+    }
+
+    private void run() {
+        cluster.section("maintenance.trash").put("retention", random.nextBoolean() ? "1h" : "0s");
+        cluster.start(PEERS);
+        cluster.peer(0).operator().call("SetQuota", "user=" + LIMITED, "bytes=2500");
+        // Some runs have few kinds of commands, so that those meet often.
+        List<Consumer<SimulatedPeer>> kinds =
+                new ArrayList<>(List.of(this::operatorClaims, this::userClaims, this::userEnds));
+        Stream.<Consumer<SimulatedPeer>>of(
+                        this::operatorUnpins,
+                        this::publish,
+                        this::restore,
+                        this::maintain,
+                        this::referenceWrites,
+                        faults::inject,
+                        faults::inject)
+                .filter(kind -> random.nextInt(3) > 0)
+                .forEach(kinds::add);
+        for (int step = 0; step < STEPS; step++) {
+            SimulatedPeer peer = oneOf(cluster.peers);
+            cid = random.nextBoolean() ? cid : oneOf(CIDS);
+            if (peer.isUp()) {
+                oneOf(kinds).accept(peer);
+            } else {
+                faults.restart(peer);
+            }
+            advance(Duration.ofMillis(random.nextInt(oneOf(List.of(2, 40, 1_500, 1_500, 8_000)))));
+        }
+        faults.heal();
+        awaitHealing();
+        log("done after " + cluster.loop.events() + " events");
+    }
+
+    private void advance(Duration time) {
+        cluster.run(time);
+        inFlight.forEach((command, process) -> {
+            if (!process.isAlive() && !command.isOver()) {
+                command.finish(false);
+            }
+        });
+        inFlight.keySet().removeIf(OwnerModel.Command::isOver);
+        model.check();
+    }
+
+    private void awaitHealing() {
+        Instant deadline = cluster.in(Duration.ofMinutes(15));
+        advance(Duration.ofSeconds(20));
+        cluster.peers.forEach(peer -> peer.process().call(() -> peer.operator().call("PeerResume", "peer=" + peer.id)));
+        while (true) {
+            advance(Duration.ofSeconds(10));
+            try {
+                assertThat(inFlight).as("commands without a response").isEmpty();
+                model.checkHealed(published());
+                checkUsersLists();
+                return;
+            } catch (AssertionError e) {
+                if (cluster.now().isAfter(deadline)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Set<Cid> published() {
+        PinClaims claims = cluster.peer(0).get(PinClaims.class);
+        return CIDS.stream().filter(one -> claims.claim(one).isPresent()).collect(Collectors.toSet());
+    }
+
+    private void checkUsersLists() {
+        SimulatedPeer peer = cluster.peer(0);
+        for (String user : USERS) {
+            assertThat(drain(peer.get(PinRequests.class).list(caller(user), null)))
+                    .as("the requests of %s", user)
+                    .allMatch(request -> !request.refusal().isEmpty()
+                            || peer.pin(request.pin().cid()).isPresent());
+        }
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private void log(String step) {
+        steps.add(String.format(Locale.ROOT, "%8.3f %s", cluster.loop.nanos() / 1e9, step));
+    }
+
+    private void start(SimulatedPeer peer, String text, OwnerModel.Command command, Runnable call) {
+        log(peer + ": " + text);
+        inFlight.put(command, peer.process());
+        peer.process()
+                .call(() -> {
+                    call.run();
+                    return true;
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null
+                            && failure.getCause() instanceof RuntimeException cause
+                            && cause.getClass().getPackageName().equals("java.lang")
+                            && peer.isUp()) {
+                        cluster.loop.schedule(Duration.ZERO, () -> {
+                            throw cause;
+                        });
+                    }
+                    log("    "
+                            + (failure == null
+                                    ? "ok"
+                                    : ClusterException.of(failure).code()) + ": " + text);
+                    command.finish(failure == null);
+                });
+    }
+
+    private static Caller caller(String user) {
+        return Caller.user(user, Role.OWN, "");
+    }
+
+    private Pin randomPin(boolean mayBeDirect) {
+        int copies = oneOf(List.of(1, 1, 2, -1));
+        Instant expiry =
+                random.nextBoolean() ? null : cid.equals(SHORT_LIVED) ? cluster.in(Duration.ofSeconds(20)) : inAMonth;
+        return Pin.of(
+                cid,
+                PinOptions.builder()
+                        .replication(copies, copies)
+                        .expireAt(expiry)
+                        .mode(mayBeDirect && random.nextInt(6) == 0 ? PinMode.DIRECT : PinMode.RECURSIVE)
+                        .build());
+    }
+
+    private void claim(
+            SimulatedPeer peer, String owner, String verb, Pin pin, OwnerModel.Force force, Consumer<Pin> call) {
+        PinOptions terms = pin.options();
+        OwnerModel.Promise promise = new OwnerModel.Promise(
+                pin.isEverywhere() ? PEERS : Math.max(1, terms.replicationMin()),
+                pin.maxDepth() != 0,
+                Objects.requireNonNullElse(terms.expireAt(), Instant.MAX));
+        if (owner.equals(LIMITED)) {
+            // The new terms replace the old ones, and may then be refused.
+            model.end(List.of(cid), one -> one.equals(LIMITED) || one.equals(RESTORED), one -> false)
+                    .finish(false);
+        }
+        String text = owner + " " + verb + " " + number(cid) + " (" + terms.replicationMin() + " copies, "
+                + terms.mode() + ", until " + terms.expireAt() + ")";
+        start(
+                peer,
+                text,
+                model.claim(owner, List.of(cid), promise, owner.equals(LIMITED) ? OwnerModel.Force.NONE : force),
+                () -> call.accept(pin));
+    }
+
+    private void operatorClaims(SimulatedPeer peer) {
+        claimAs(peer, OPERATOR, peer.operator());
+    }
+
+    private void userClaims(SimulatedPeer peer) {
+        String user = oneOf(USERS);
+        if (random.nextInt(5) == 0) {
+            claim(
+                    peer,
+                    user,
+                    "requests",
+                    randomPin(true),
+                    OwnerModel.Force.MERGES,
+                    pin -> await(peer.get(PinRequests.class).create(caller(user), pin)));
+        } else {
+            claimAs(peer, user, peer.as(caller(user)));
+        }
+    }
+
+    private void claimAs(SimulatedPeer peer, String owner, SimulatedClient client) {
+        switch (random.nextInt(7)) {
+            case 0 -> claim(peer, owner, "merges", randomPin(false), OwnerModel.Force.MERGES, client::merge);
+            case 1 ->
+                claim(
+                        peer,
+                        owner,
+                        "lists",
+                        Pin.of(cid, PinOptions.NONE),
+                        OwnerModel.Force.IF_CURRENT,
+                        client::pinFromList);
+            case 2 ->
+                claim(
+                        peer,
+                        owner,
+                        "adds",
+                        randomPin(false),
+                        OwnerModel.Force.MERGES,
+                        pin -> client.add(new SimulatedUpload(pin, random.nextBoolean())));
+            case 3 -> {
+                Cid source = CIDS.get(1 + random.nextInt(CIDS.size() - 1));
+                Pin update = Pin.of(cid, PinOptions.builder().pinUpdate(source).build());
+                Pin weakest = Pin.of(
+                        cid,
+                        PinOptions.builder()
+                                .mode(PinMode.DIRECT)
+                                .expireAt(inAMonth)
+                                .build());
+                claim(
+                        peer,
+                        owner,
+                        "updates " + number(source) + " to",
+                        weakest,
+                        OwnerModel.Force.MERGES,
+                        pin -> client.pin(update));
+            }
+            default -> claim(peer, owner, "pins", randomPin(true), OwnerModel.Force.REPLACES, client::pin);
+        }
+    }
+
+    private void userEnds(SimulatedPeer peer) {
+        String user = oneOf(USERS);
+        Cid target = cid;
+        Predicate<String> possibly = Set.of(user, RESTORED)::contains;
+        if (random.nextInt(8) == 0) {
+            start(
+                    peer,
+                    "requests rm " + user,
+                    model.end(CIDS, possibly, user::equals),
+                    () -> peer.operator().call("EndRequests", "user=" + user));
+        } else {
+            start(
+                    peer,
+                    user + " unpins " + number(cid),
+                    model.end(List.of(cid), possibly, user::equals),
+                    () -> peer.as(caller(user)).unpin(target));
+        }
+    }
+
+    private void operatorUnpins(SimulatedPeer peer) {
+        Cid target = cid;
+        Predicate<String> ended = owner -> !owner.equals(NAME);
+        start(
+                peer,
+                "operator unpins " + number(cid),
+                model.end(List.of(cid), ended, ended),
+                () -> peer.operator().unpin(target));
+    }
+
+    /** A peer of IPFS Cluster writes a plain pin over whatever is there. */
+    private void referenceWrites(SimulatedPeer peer) {
+        if (cluster.mode == SimulatedCluster.Mode.CRDT) {
+            Pin plain = Pin.of(
+                    cid,
+                    randomPin(false).options().toBuilder().replication(-1, -1).build());
+            claim(
+                    peer,
+                    OPERATOR,
+                    "pins at a Go peer",
+                    plain,
+                    OwnerModel.Force.REPLACES,
+                    pin -> await(peer.get(Consensus.class).logPin(pin.withTimestamp(peer.now()))));
+        }
+    }
+
+    private void publish(SimulatedPeer peer) {
+        Predicate<String> ended = Set.of(NAME, RESTORED)::contains;
+        if (random.nextInt(6) == 0) {
+            start(
+                    peer,
+                    "name rm",
+                    model.end(CIDS, ended, owner -> false),
+                    () -> peer.operator().call("NameRemove", "name=site"));
+            return;
+        }
+        int copies = 1 + random.nextInt(2);
+        String[] parameters = {
+            "name=site",
+            "cid=" + cid,
+            "keep=1",
+            "replication-min=" + copies,
+            "replication-max=" + copies,
+            "wait-timeout=10s"
+        };
+        start(
+                peer,
+                "publish " + number(cid) + " (" + copies + " copies)",
+                model.replace(NAME, cid, new OwnerModel.Promise(copies, true, Instant.MAX), ended),
+                () -> peer.operator().lines("NamePublish", parameters));
+    }
+
+    private void restore(SimulatedPeer peer) {
+        List<Pin> saved = backup;
+        Cid target = cid;
+        switch (random.nextInt(3)) {
+            case 0 ->
+                start(
+                        peer,
+                        "trash restore " + number(cid),
+                        restoring(List.of(cid)),
+                        () -> peer.operator().lines("TrashRestore", "pin=" + target));
+            case 1 ->
+                start(
+                        peer,
+                        "state import",
+                        restoring(saved.stream().map(Pin::cid).toList()),
+                        () -> {
+                            if (peer.operator().importPins(saved, false).expired() > 0) {
+                                throw new ClusterException(ErrorCode.BAD_REQUEST, "some pins were left out");
+                            }
+                        });
+            default -> {
+                backup = peer.operator().list();
+                log(peer + ": backup of "
+                        + backup.stream().map(pin -> number(pin.cid())).toList());
+            }
+        }
+    }
+
+    private OwnerModel.Command restoring(List<Cid> cids) {
+        List<String> owners =
+                Stream.concat(USERS.stream(), Stream.of(OPERATOR, RESTORED)).toList();
+        cids.forEach(one -> model.weaken(
+                one, owners, new OwnerModel.Promise(1, false, one.equals(SHORT_LIVED) ? cluster.now() : inAMonth)));
+        return model.claim(RESTORED, cids, new OwnerModel.Promise(1, false, inAMonth), OwnerModel.Force.IF_CURRENT);
+    }
+
+    private void maintain(SimulatedPeer peer) {
+        String operation = oneOf(List.of("PeerDrain", "PeerDrain", "PeerResume", "StartRebalance"));
+        SimulatedPeer target = oneOf(cluster.peers);
+        log(peer + ": " + operation + " " + target);
+        peer.process().call(() -> peer.operator().lines(operation, "peer=" + target.id));
+    }
+}

@@ -1,0 +1,187 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import static org.pinion.itests.simulator.SimulatedCluster.await;
+import static org.pinion.itests.simulator.SimulatedCluster.drain;
+import static org.pinion.itests.simulator.SimulatedCluster.stub;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pinion.api.common.pins.CallerPart;
+import org.pinion.api.restapi.ListLines;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddTarget;
+import org.pinion.spi.adder.Adder;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.state.PinText;
+
+/** One caller's commands at one peer, below HTTP. Each returns when it is acknowledged. */
+public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) {
+    /** The caller's version of a service. */
+    public <T> T service(Class<T> type) {
+        return new CallerPart<>(peer.process().parts, type).get(caller);
+    }
+
+    public Pin pin(Pin pin) {
+        return await(service(Pinset.class).pin(pin));
+    }
+
+    public Pin merge(Pin pin) {
+        return await(service(PinMerger.class).merge(pin, PinMerge.KEEP)).pin();
+    }
+
+    /** As a line of {@code pin add --file}. */
+    public void pinFromList(Pin pin) {
+        ListLines.pin(peer.process().parts, peer::now, exchange(), pin);
+    }
+
+    public Pin unpin(Cid cid) {
+        return await(service(Pinset.class).unpin(cid));
+    }
+
+    public Optional<Pin> get(Cid cid) {
+        return service(Pinset.class).get(cid);
+    }
+
+    public List<Pin> list() {
+        return drain(service(Pinset.class).list(null));
+    }
+
+    /** An operator's add merges, as that of the console does. */
+    public void add(SimulatedUpload upload) {
+        if (caller.kind() == Caller.Kind.OPERATOR) {
+            upload.addTo(
+                    stub(
+                            AddTarget.class,
+                            Map.of(
+                                    "receive",
+                                    bytes -> null,
+                                    "pin",
+                                    pin -> await(service(PinMerger.class)
+                                            .merge((Pin) pin[0], new PinMerge(Set.of(), false))))),
+                    peer);
+            return;
+        }
+        try {
+            service(Adder.class).add(upload, AddParams.DEFAULT, line -> {});
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As {@code state import}; returns the last report. */
+    public PinsetImport.Progress importPins(List<Pin> pins, boolean replace) {
+        String text = pins.stream().map(peer.get(PinText.class)::line).collect(Collectors.joining());
+        List<PinsetImport.Progress> reports = drain(peer.get(PinsetImport.class)
+                .start(
+                        new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
+                        new PinsetImport.Wishes(replace, false, false)));
+        return reports.get(reports.size() - 1);
+    }
+
+    /** Calls an endpoint, and reads all documents of its response. */
+    public List<Map<?, ?>> lines(String operation, String... parameters) {
+        Object response = call(operation, parameters);
+        List<?> lines = response instanceof Cursor<?> cursor
+                ? drain(cursor)
+                : response instanceof List<?> list ? list : List.of(response);
+        return lines.stream().<Map<?, ?>>map(line -> (Map<?, ?>) line).toList();
+    }
+
+    /** One field of each document of a response. */
+    public List<String> column(String field, String operation, String... parameters) {
+        return lines(operation, parameters).stream()
+                .map(line -> String.valueOf(line.get(field)))
+                .toList();
+    }
+
+    /** Calls an endpoint with parameters of the form {@code name=value}, which are also its body. */
+    public Object call(String operation, String... parameters) {
+        Endpoint endpoint = peer.process().all(EndpointProvider.class).stream()
+                .flatMap(provider -> provider.endpoints().stream())
+                .filter(one -> one.name().equals(operation))
+                .findFirst()
+                .orElseThrow(() -> new ClusterException(ErrorCode.NOT_FOUND, "no bundle serves " + operation));
+        Map<String, String> values = new HashMap<>();
+        endpoint.parameters()
+                .forEach(one -> values.put(
+                        one.name(),
+                        one.schema().keywords().getOrDefault("default", "").toString()));
+        Stream.of(parameters).map(pair -> pair.split("=", 2)).forEach(pair -> values.put(pair[0], pair[1]));
+        Function<Object[], String> text = name -> Objects.requireNonNull(values.get((String) name[0]));
+        try {
+            return endpoint.jsonHandler()
+                    .orElseThrow()
+                    .respond(stub(
+                            EndpointCall.class,
+                            Map.of(
+                                    "text",
+                                    text,
+                                    "integer",
+                                    text.andThen(value -> value.isEmpty() ? 0 : Long.parseLong(value)),
+                                    "flag",
+                                    text.andThen(Boolean::parseBoolean),
+                                    "texts",
+                                    text.andThen(value -> value.isEmpty() ? List.of() : List.of(value)),
+                                    "body",
+                                    none -> values,
+                                    "exchange",
+                                    none -> exchange())));
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private Exchange exchange() {
+        Exchange.Request request = new Exchange.Request("POST", "/", Map.of(), Map.of(), Map.of(), "/", remote);
+        return stub(
+                Exchange.class,
+                Map.of(
+                        "caller",
+                        none -> caller,
+                        "request",
+                        none -> request,
+                        "auditTarget",
+                        target -> null,
+                        "onStop",
+                        task -> null));
+    }
+}

@@ -1,0 +1,216 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.Pin;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * Several peers in one process, with the real bundles over a simulated clock, network, disk, IPFS node and replication. Time passes only
+ * while the test waits, in {@link #run} or in a call that blocks. A test uses one cluster at a time, and closes it.
+ */
+public final class SimulatedCluster implements AutoCloseable {
+    public static final Duration PING = Duration.ofSeconds(5);
+
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** The consensus. */
+    public enum Mode {
+        CRDT,
+        RAFT
+    }
+
+    public final Mode mode;
+    public final List<SimulatedPeer> peers = new ArrayList<>();
+    public final SimulatedContent content = new SimulatedContent(this);
+
+    /** Carries the changes of the pin set. */
+    public final ReplicationLog pinLog = new ReplicationLog(this);
+
+    /** Carries the changes of records. Under Raft it is the same log. */
+    public final ReplicationLog recordLog;
+
+    /** Applies to the peers that start afterwards. */
+    public boolean repinning = true;
+
+    final EventLoop loop;
+    final Path folder;
+
+    /** The pin set at the end of Raft's log. */
+    final Map<Cid, Pin> committed = new HashMap<>();
+
+    private final Map<String, Map<String, Object>> sections = new HashMap<>();
+    private Set<SimulatedPeer> isolated = Set.of();
+
+    public SimulatedCluster(Mode mode, long seed) {
+        this.mode = mode;
+        loop = new EventLoop(seed);
+        recordLog = mode == Mode.RAFT ? pinLog : new ReplicationLog(this);
+        try {
+            folder = Files.createTempDirectory("pinion-simulator");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        section("allocator.balanced").put("allocate.by", "freespace");
+        section("informer.disk").put("metric.ttl", "10s");
+    }
+
+    /** The changed properties of a section of service.json, for the bundles that start afterwards. */
+    public Map<String, Object> section(String label) {
+        return sections.computeIfAbsent(label, none -> new HashMap<>());
+    }
+
+    /** A peer that has not started yet. Peers are ordered by their IDs. */
+    public SimulatedPeer addPeer() {
+        SimulatedPeer peer = new SimulatedPeer(this, peers.size());
+        peers.add(peer);
+        return peer;
+    }
+
+    /** Starts more peers, and lets all hear of each other. */
+    public SimulatedCluster start(int count) {
+        Stream.generate(this::addPeer).limit(count).toList().forEach(SimulatedPeer::start);
+        run(PING.multipliedBy(2).plusSeconds(1));
+        return this;
+    }
+
+    public SimulatedPeer peer(int index) {
+        return peers.get(index);
+    }
+
+    public SimulatedPeer peer(PeerId id) {
+        return peers.stream().filter(peer -> peer.id.equals(id)).findFirst().orElseThrow();
+    }
+
+    /** Cuts these peers off from the others; none heals the partition. */
+    public void partition(int... side) {
+        isolated = IntStream.of(side).mapToObj(this::peer).collect(Collectors.toSet());
+        replicate();
+    }
+
+    public boolean connected(SimulatedPeer one, SimulatedPeer other) {
+        return one.isUp() && other.isUp() && isolated.contains(one) == isolated.contains(other);
+    }
+
+    boolean hasQuorum(SimulatedPeer peer) {
+        return 2 * peers.stream().filter(other -> connected(peer, other)).count() > peers.size();
+    }
+
+    void replicate() {
+        pinLog.deliver();
+        recordLog.deliver();
+    }
+
+    /** Whether every peer has every change. */
+    public boolean isConverged() {
+        return pinLog.isDelivered() && recordLog.isDelivered();
+    }
+
+    /** How long a message takes. */
+    Duration latency() {
+        return Duration.ofMillis(1 + loop.random.nextInt(20));
+    }
+
+    /** The true time. */
+    public Instant now() {
+        return START.plusNanos(loop.nanos());
+    }
+
+    /** A time in whole seconds, as pins store it. */
+    public Instant in(Duration duration) {
+        return now().plus(duration).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    public void run(Duration time) {
+        loop.await(new CompletableFuture<>(), time);
+    }
+
+    /** Runs until a condition holds, and fails if that takes longer than the limit. */
+    public void runUntil(Duration limit, BooleanSupplier condition) {
+        for (Instant end = now().plus(limit); !condition.getAsBoolean(); run(POLL)) {
+            assertThat(now()).as("a condition within %s", limit).isBefore(end);
+        }
+    }
+
+    /** Lets the background work finish. */
+    public void settle() {
+        run(Duration.ofMinutes(1));
+    }
+
+    /** Runs until a stage completes, and returns its result. */
+    public static <T> T await(CompletionStage<T> stage) {
+        return Waits.await(stage, Duration.ofMinutes(15), "a call");
+    }
+
+    public static <T> List<T> drain(Cursor<T> cursor) {
+        List<T> all = new ArrayList<>();
+        try (cursor) {
+            for (T one = cursor.next(); one != null; one = cursor.next()) {
+                all.add(one);
+            }
+        }
+        return all;
+    }
+
+    /** A service of which only some methods are called, by name. */
+    public static <T> T stub(Class<T> type, Map<String, Function<Object[], ?>> methods) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> method.getName().equals("equals")
+                        ? (Object) (self == arguments[0])
+                        : Objects.requireNonNull(methods.get(method.getName()), method.getName())
+                                .apply(arguments)));
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.pinion.consensus.common.ChangeFeed;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.common.StoredRecords;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.state.PinStateComponent;
+import org.pinion.state.ProtobufPinCodec;
+
+/** What the simulated CRDT and Raft have in common. Both keep the real rows on the peer's disk. */
+abstract class SimulatedConsensus extends StoredRecords implements Consensus, TrustPolicy {
+    final SimulatedProcess process;
+    final SimulatedPeer peer;
+    final SimulatedCluster cluster;
+    final PinStateComponent state;
+    final PinCodec codec = new ProtobufPinCodec();
+    final ChangeFeed feed;
+
+    SimulatedConsensus(SimulatedProcess process, PinStateComponent state) {
+        this.process = process;
+        this.state = state;
+        peer = process.peer;
+        cluster = peer.cluster;
+        feed = new ChangeFeed(() -> process.all(PinsetListener.class));
+    }
+
+    /** Writes a pin, or removes it if {@code pin} is null. */
+    abstract CompletionStage<Void> log(Cid cid, Pin pin);
+
+    abstract CompletionStage<Void> log(RecordChange change);
+
+    /** Runs the test's hook, and then the write, a moment after the call. */
+    final <T> CompletionStage<T> after(Deque<Runnable> hooks, Supplier<CompletionStage<T>> write) {
+        return process.<CompletionStage<T>>call(() -> {
+                    if (!hooks.isEmpty()) {
+                        hooks.remove().run();
+                    }
+                    process.checkAlive();
+                    return write.get();
+                })
+                .thenCompose(written -> written);
+    }
+
+    @Override
+    public CompletionStage<Void> logPin(Pin pin) {
+        peer.pinWrites++;
+        return after(peer.beforePinWrite, () -> log(pin.cid(), pin));
+    }
+
+    @Override
+    public CompletionStage<Void> logUnpin(Pin pin) {
+        peer.pinWrites++;
+        return after(peer.beforePinWrite, () -> log(pin.cid(), null));
+    }
+
+    @Override
+    protected CompletionStage<Void> replicate(RecordChange change) {
+        return after(peer.beforeRecordWrite, () -> log(change))
+                .thenCompose(written -> after(peer.afterRecordWrite, () -> CompletableFuture.completedFuture(written)));
+    }
+
+    final void apply(RecordChange change) {
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        RecordRows.stageMergeable(batch, change, 0);
+        store().write(batch, Datastore.Durability.SYNC);
+        process.all(RecordListener.class).forEach(listener -> listener.changed(change.table(), change.key()));
+    }
+
+    @Override
+    protected Datastore store() {
+        return process.store;
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        return peer.follower ? Optional.of(FOLLOWER) : Optional.empty();
+    }
+
+    @Override
+    public Optional<PeerId> leader() {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<Void> ready() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public boolean isTrusted(PeerId other) {
+        return peer.trusts.test(other);
+    }
+
+    @Override
+    public void trust(PeerId other) {
+        peer.trusts = peer.trusts.or(other::equals);
+    }
+
+    @Override
+    public void distrust(PeerId other) {
+        peer.trusts = peer.trusts.and(Predicate.not(other::equals));
+    }
+}

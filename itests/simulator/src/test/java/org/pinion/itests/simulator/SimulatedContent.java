@@ -1,0 +1,64 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+
+/** The content that exists: its sizes, and whether a node outside the cluster provides it. */
+public final class SimulatedContent {
+    public static final long DEFAULT_BYTES = 1_000;
+    public static final long ROOT_BYTES = 10;
+
+    /** Content that only the nodes of the cluster can provide. Everything else can always be fetched. */
+    public final Set<Cid> withdrawn = new HashSet<>();
+
+    public final Map<Cid, Long> sizes = new HashMap<>();
+
+    /** The root blocks that peers read, such as cluster DAGs. */
+    public final Map<Cid, byte[]> blocks = new HashMap<>();
+
+    /** Called when a node has deleted a complete copy. */
+    public Consumer<Cid> onDeletion = cid -> {};
+
+    private final SimulatedCluster cluster;
+
+    SimulatedContent(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public long size(Cid cid) {
+        return sizes.getOrDefault(cid, DEFAULT_BYTES);
+    }
+
+    /** The indexes of the peers that have a complete copy, whether they run or not. */
+    public List<Integer> holders(Cid cid) {
+        return cluster.peers.stream()
+                .filter(peer -> peer.node.copies.contains(cid))
+                .map(peer -> peer.index)
+                .toList();
+    }
+
+    boolean canFetch(SimulatedPeer peer, Pin pin) {
+        return !withdrawn.contains(pin.cid())
+                || cluster.peers.stream()
+                        .anyMatch(other -> other.node.up && other.node.has(pin) && cluster.connected(peer, other));
+    }
+}

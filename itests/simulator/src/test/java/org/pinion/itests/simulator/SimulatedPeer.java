@@ -1,0 +1,149 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.AuditEntry;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.state.PinState;
+
+/** One machine of a {@link SimulatedCluster}: its disk, clock and IPFS node, and a process that can be killed and started. */
+public final class SimulatedPeer {
+    public final SimulatedCluster cluster;
+    public final int index;
+    public final PeerId id;
+    public final SimulatedNode node;
+    public final List<Event> events = new ArrayList<>();
+    public final List<AuditEntry> audited = new ArrayList<>();
+
+    /** The optional bundles that its next start runs. */
+    public final Set<Feature> features = EnumSet.allOf(Feature.class);
+
+    /** Each hook runs once, at the next write, and may wait or kill the peer. */
+    public final Deque<Runnable> beforePinWrite = new ArrayDeque<>();
+
+    public final Deque<Runnable> beforeRecordWrite = new ArrayDeque<>();
+    public final Deque<Runnable> afterRecordWrite = new ArrayDeque<>();
+
+    /** The secret settings by key, as JSON. */
+    public final Map<String, String> secrets = new HashMap<>();
+
+    public Duration clockOffset = Duration.ZERO;
+    public Predicate<PeerId> trusts;
+    public boolean follower;
+
+    /** Whether the datastore refuses every write that does not free space, and the node all new content. */
+    public boolean diskFull;
+
+    public long pinWrites;
+    public long calls;
+
+    public final Datastore disk = new TrackerFakes.Store();
+
+    private SimulatedProcess process;
+
+    SimulatedPeer(SimulatedCluster cluster, int index) {
+        this.cluster = cluster;
+        this.index = index;
+        id = TrackerFakes.peer(index + 1);
+        node = new SimulatedNode(this);
+        trusts = other -> cluster.peers.stream().anyMatch(member -> member.id.equals(other));
+    }
+
+    /** Starts the process, after killing one that runs. */
+    public void start() {
+        kill();
+        process = new SimulatedProcess(this);
+        process.start();
+        cluster.replicate();
+    }
+
+    /** Like kill -9: only the disk survives. */
+    public void kill() {
+        if (process != null) {
+            cluster.loop.kill(process.executors.scope);
+            node.fetching.clear();
+            process = null;
+        }
+    }
+
+    public boolean isUp() {
+        return process != null;
+    }
+
+    public SimulatedProcess process() {
+        return Objects.requireNonNull(process, "the peer is not running");
+    }
+
+    public Path folder() {
+        return cluster.folder.resolve(toString());
+    }
+
+    /** The time on its own clock. */
+    public Instant now() {
+        return cluster.now().plus(clockOffset);
+    }
+
+    /** A service of its process. */
+    public <T> T get(Class<T> type) {
+        return process().parts.of(type).get();
+    }
+
+    /** The pin in its pin set. */
+    public Optional<Pin> pin(Cid cid) {
+        return get(PinState.class).get(cid);
+    }
+
+    public SimulatedClient operator() {
+        return as(Caller.operator("", ""));
+    }
+
+    public SimulatedClient as(Caller caller) {
+        return new SimulatedClient(this, caller, "127.0.0.1");
+    }
+
+    /** The codes of its problems. */
+    public List<String> problems() {
+        return process().all(ProblemSource.class).stream()
+                .flatMap(source -> source.problems().stream())
+                .map(Problem::code)
+                .toList();
+    }
+
+    @Override
+    public String toString() {
+        return "peer" + index;
+    }
+}

@@ -1,0 +1,332 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.platform.commons.support.ReflectionSupport;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.util.tracker.ServiceTracker;
+import org.pinion.access.requests.RequestsComponent;
+import org.pinion.allocator.balanced.BalancedAllocator;
+import org.pinion.cluster.backup.BackupModule;
+import org.pinion.cluster.common.Informers;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.common.ProblemSources;
+import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.heartbeat.HeartbeatModule;
+import org.pinion.cluster.pinning.PinningModule;
+import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.cluster.status.StatusService;
+import org.pinion.config.TestSection;
+import org.pinion.informer.disk.DiskInformer;
+import org.pinion.itests.testkit.fakes.TestFolder;
+import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.maintenance.rebalance.RebalanceComponent;
+import org.pinion.maintenance.repair.RepairComponent;
+import org.pinion.maintenance.sizes.SizesComponent;
+import org.pinion.maintenance.trash.TrashComponent;
+import org.pinion.monitor.pubsubmon.PubsubMonitor;
+import org.pinion.names.publisher.NamesComponent;
+import org.pinion.pintracker.stateless.StatelessTracker;
+import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.adder.TargetedAdder;
+import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.Secrets;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.informer.Informer;
+import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.MetricListener;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.placement.AllocationFilter;
+import org.pinion.spi.placement.MoveSource;
+import org.pinion.state.JsonPinText;
+import org.pinion.state.PinStateComponent;
+import org.pinion.state.ProtobufPinCodec;
+
+/** What runs on a {@link SimulatedPeer} between a start and a kill. It wires the real components as Declarative Services would. */
+public final class SimulatedProcess {
+    private static final Map<String, Map<String, Object>> DEFAULTS = new ConcurrentHashMap<>();
+
+    public final TestServices services = new TestServices();
+    public final Parts parts;
+
+    final SimulatedPeer peer;
+    final SimulatedExecutors executors;
+    final SimulatedNetwork network;
+    final SimulatedConsensus consensus;
+    final Datastore store;
+
+    private final BundleContext context = services.context();
+    private final Workers clients;
+    private final Secrets secrets;
+    private final EventLog events;
+    private final Map<Class<?>, List<?>> tracked = new HashMap<>();
+    private final Map<Feature, Object> components = new EnumMap<>(Feature.class);
+    private final Map<Object, ServiceRegistration<?>> registrations = new IdentityHashMap<>();
+
+    SimulatedProcess(SimulatedPeer peer) {
+        this.peer = peer;
+        services.property(Parts.WAIT, "5000");
+        parts = new Parts(context);
+        executors = new SimulatedExecutors(peer.cluster.loop, peer::now);
+        clients = executors.workers("clients", Integer.MAX_VALUE, 0);
+        secrets = SimulatedCluster.stub(
+                Secrets.class,
+                Map.of(
+                        "peerId",
+                        none -> peer.id,
+                        "value",
+                        key -> Optional.ofNullable(peer.secrets.get((String) key[1]))));
+        events = register(SimulatedCluster.stub(
+                EventLog.class, Map.of("publish", event -> peer.events.add((Event) event[0]))));
+        services.put(AuditLog.class, peer.audited::add);
+        ClusterSettings settings = settings();
+        services.put(ClusterConfig.class, () -> settings);
+        store = register(new SimulatedDisk(this));
+        network = register(new SimulatedNetwork(this));
+        register(peer.node);
+        register(new ProtobufPinCodec());
+        register(new JsonPinText());
+        PinStateComponent state = register(new PinStateComponent(context));
+        consensus = register(
+                peer.cluster.mode == SimulatedCluster.Mode.RAFT
+                        ? new SimulatedRaft(this, state)
+                        : new SimulatedCrdt(this, state));
+    }
+
+    void start() {
+        PubsubMonitor monitor = register(new PubsubMonitor(context, section("monitor.pubsubmon"), executors));
+        inject(monitor, "listeners", all(AlertListener.class));
+        inject(monitor, "metricListeners", all(MetricListener.class));
+        register(new BalancedAllocator(section("allocator.balanced")));
+        register(new DiskInformer(context, executors, section("informer.disk")));
+        StatelessTracker tracker =
+                register(new StatelessTracker(context, section("pin_tracker.stateless"), executors, secrets));
+        track(StatusListener.class, tracker::addListener, tracker::removeListener);
+        services.put(
+                TargetedAdder.class,
+                target -> (source, params, output) -> ((SimulatedUpload) source).addTo(target, peer));
+        startCluster();
+        track(
+                MoveSource.class,
+                source -> invoke(component(Feature.REPAIR), "addSource", source),
+                source -> invoke(component(Feature.REPAIR), "removeSource", source));
+        peer.features.forEach(this::start);
+    }
+
+    /** The bundle {@code cluster}, without the packages that need a libp2p host. */
+    private void startCluster() {
+        LocalPeer local = new LocalPeer(
+                peer.id,
+                executors,
+                executors.workers("cluster.calls", 32, 1024),
+                parts,
+                new Informers(),
+                new ProblemSources());
+        track(Informer.class, local.informers()::add, local.informers()::remove);
+        local.problems()
+                .setSource(() -> peer.node.up
+                        ? List.of()
+                        : List.of(new Problem(ProblemCodes.IPFS_AWAY, "no response", peer.now())));
+        PinsetWriter writer = new PinsetWriter(local, List::of);
+        HeartbeatModule heartbeat = new HeartbeatModule(local);
+        PlacementModule placement = new PlacementModule(local, writer);
+        placement.allocator().filterWith(() -> all(AllocationFilter.class));
+        PinningModule pinning = new PinningModule(local, writer, placement);
+        Registrations registered = new Registrations(context);
+        placement.register(registered);
+        pinning.register(registered);
+        registered.add(PinStatuses.class, new StatusService(local, pinning.shards()));
+        heartbeat.register(registered);
+        new BackupModule(local, writer, placement).register(registered);
+        parts.listen(heartbeat::partsChanged);
+        local.informers().listen(heartbeat::partsChanged);
+        heartbeat.peerReady();
+        pinning.peerReady();
+        placement.peerReady();
+    }
+
+    /** Starts a bundle unless it runs. */
+    public void start(Feature feature) {
+        if (components.containsKey(feature)) {
+            return;
+        }
+        Object component = switch (feature) {
+            case SIZES -> new SizesComponent(context, section("maintenance.sizes"), secrets, executors);
+            case TRASH -> new TrashComponent(context, section("maintenance.trash"), executors);
+            case REPAIR -> new RepairComponent(context, section("maintenance.repair"), executors, secrets);
+            case REBALANCE -> register(new RebalanceComponent(context, section("maintenance.rebalance"), executors));
+            case REQUESTS -> new RequestsComponent(context, executors, secrets);
+            case NAMES ->
+                new NamesComponent(
+                        context, section("names.publisher"), secrets, new TestFolder(peer.folder()), events, executors);
+        };
+        components.put(feature, component);
+        if (feature == Feature.REPAIR) {
+            all(MoveSource.class).forEach(source -> invoke(component, "addSource", source));
+        }
+    }
+
+    /** Stops a bundle if it runs. */
+    public void stop(Feature feature) {
+        Object component = components.remove(feature);
+        Optional.ofNullable(registrations.remove(component)).ifPresent(ServiceRegistration::unregister);
+        invoke(component, "close");
+    }
+
+    /** The component of a bundle; null if that is stopped. */
+    public Object component(Feature feature) {
+        return components.get(feature);
+    }
+
+    /** Runs a task as a thread of this process. The future never completes if the process is killed first. */
+    public <T> CompletableFuture<T> call(Supplier<T> task) {
+        return clients.call("too many clients", task::get);
+    }
+
+    Cancellable schedule(Duration delay, Runnable task) {
+        return peer.cluster.loop.schedule(executors.scope, delay, task);
+    }
+
+    boolean isAlive() {
+        return !executors.scope.killed;
+    }
+
+    void checkAlive() {
+        if (!isAlive()) {
+            throw new EventLoop.Killed();
+        }
+    }
+
+    /** The services of a type; the list follows their changes. */
+    @SuppressWarnings("unchecked")
+    public <T> List<T> all(Class<T> type) {
+        return (List<T>) tracked.computeIfAbsent(type, none -> {
+            List<T> all = new CopyOnWriteArrayList<>();
+            track(type, all::add, all::remove);
+            return all;
+        });
+    }
+
+    private <T> void track(Class<T> type, Consumer<T> added, Consumer<T> removed) {
+        new ServiceTracker<T, T>(context, type, null) {
+            @Override
+            public T addingService(ServiceReference<T> reference) {
+                T service = super.addingService(reference);
+                added.accept(service);
+                return service;
+            }
+
+            @Override
+            public void removedService(ServiceReference<T> reference, T service) {
+                removed.accept(service);
+            }
+        }.open();
+    }
+
+    /** Registers a component under all its interfaces. */
+    private <T> T register(T component) {
+        String[] types = Stream.<Class<?>>iterate(component.getClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> Stream.of(type.getInterfaces()))
+                .map(Class::getName)
+                .toArray(String[]::new);
+        registrations.put(
+                component,
+                context.registerService(
+                        types, component, FrameworkUtil.asDictionary(Map.of("pinion.host", "cluster"))));
+        return component;
+    }
+
+    private static void inject(Object component, String name, Object value) {
+        try {
+            Field field = component.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            field.set(component, value);
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Calls a life cycle method, which need not be public, of a component that may be null. */
+    private static void invoke(Object component, String name, Object... arguments) {
+        if (component != null) {
+            Stream.of(component.getClass().getDeclaredMethods())
+                    .filter(method -> method.getName().equals(name))
+                    .forEach(method -> ReflectionSupport.invokeMethod(method, component, arguments));
+        }
+    }
+
+    /** The properties of a section, with the changes of the cluster. */
+    public Map<String, Object> section(String label) {
+        Map<String, Object> properties = new HashMap<>(DEFAULTS.computeIfAbsent(label, TestSection::of));
+        properties.putAll(peer.cluster.section(label));
+        return properties;
+    }
+
+    private ClusterSettings settings() {
+        Duration unused = Duration.ofHours(1);
+        Duration stateSync = Duration.ofSeconds(10);
+        Duration pinRecover = Duration.ofMinutes(1);
+        return new ClusterSettings(
+                peer.toString(),
+                false,
+                List.of(),
+                List.of(),
+                List.of(),
+                new ClusterSettings.Connections(400, 100, unused),
+                ClusterSettings.Resources.DEFAULT,
+                new ClusterSettings.Pubsub(unused, unused, 4, 2, 6, false),
+                unused,
+                stateSync,
+                pinRecover,
+                -1,
+                -1,
+                SimulatedCluster.PING,
+                unused,
+                Duration.ZERO,
+                ClusterSettings.PinOnly.ALL,
+                !peer.cluster.repinning,
+                peer.follower,
+                List.of(),
+                "peerstore",
+                List.of());
+    }
+}

@@ -1,0 +1,118 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.state.PinStateComponent;
+
+/** Raft as one ordered log. A write needs a quorum, and each peer applies the log with a lag of its own. */
+final class SimulatedRaft extends SimulatedConsensus implements Quorum {
+    /** After this time a committed write succeeds although this peer has not applied it. */
+    private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
+
+    SimulatedRaft(SimulatedProcess process, PinStateComponent state) {
+        super(process, state);
+    }
+
+    @Override
+    CompletionStage<Void> log(Cid cid, Pin pin) {
+        Pin stored = pin == null ? null : codec.decode(codec.encode(pin));
+        CompletionStage<Void> applied = commit(other -> ((SimulatedRaft) other).apply(cid, stored));
+        cluster.committed.put(cid, stored);
+        return applied;
+    }
+
+    @Override
+    CompletionStage<Void> log(RecordChange change) {
+        return commit(other -> other.apply(change));
+    }
+
+    private CompletionStage<Void> commit(Consumer<SimulatedConsensus> entry) {
+        if (!cluster.hasQuorum(peer)) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "timed out waiting for leader");
+        }
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        cluster.pinLog.append(null, other -> {
+            entry.accept(other);
+            if (other == this) {
+                process.schedule(Duration.ZERO, () -> applied.complete(null));
+            }
+        });
+        return cluster.loop.completeOnTimeout(applied, APPLY_TIMEOUT);
+    }
+
+    private void apply(Cid cid, Pin pin) {
+        Pin changed = pin == null ? state.get(cid).orElse(null) : pin;
+        WriteBatch batch = new WriteBatch(pin == null ? Purpose.MAKING_ROOM : Purpose.RECORDS);
+        if (pin == null) {
+            state.remove(batch, cid);
+        } else {
+            state.put(batch, pin);
+        }
+        try {
+            store().write(batch, Datastore.Durability.LATER);
+        } catch (ClusterException e) {
+            state.discarded();
+            throw e;
+        }
+        state.written();
+        feed.synced(changed == null ? List.of() : List.of(new PinChange(changed, pin != null)));
+    }
+
+    @Override
+    public List<PeerId> peers() {
+        return cluster.peers.stream().map(member -> member.id).toList();
+    }
+
+    @Override
+    public Optional<PeerId> leader() {
+        return cluster.peers.stream()
+                .filter(other -> cluster.connected(peer, other) && cluster.hasQuorum(other))
+                .map(other -> other.id)
+                .findFirst();
+    }
+
+    @Override
+    public CompletionStage<QuorumState> state() {
+        return CompletableFuture.completedFuture(new QuorumState(
+                1,
+                leader().orElse(null),
+                cluster.peers.stream()
+                        .map(other -> new QuorumState.Member(
+                                other.id,
+                                cluster.pinLog.size(),
+                                cluster.pinLog.appliedBy(other),
+                                -1,
+                                cluster.pinLog.size() - cluster.pinLog.appliedBy(other),
+                                cluster.connected(peer, other) ? "" : "unreachable"))
+                        .toList()));
+    }
+}

@@ -1,0 +1,57 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.simulator;
+
+import java.util.List;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.adder.AddSource;
+import org.pinion.spi.adder.AddTarget;
+import org.pinion.spi.cluster.Pinset;
+
+/**
+ * An add without chunking: it reports blocks of 100 bytes, stores the content on the allocated nodes, and pins it.
+ *
+ * @param isCar whether only the holders can measure it, as with a CAR archive
+ * @param meanwhile runs between the last block and the pin
+ */
+public record SimulatedUpload(Pin pin, boolean isCar, Runnable meanwhile) implements AddSource {
+    private static final int BLOCK_BYTES = 100;
+
+    public SimulatedUpload(Pin pin, boolean isCar) {
+        this(pin, isCar, () -> {});
+    }
+
+    Cid addTo(AddTarget target, SimulatedPeer peer) {
+        SimulatedCluster cluster = peer.cluster;
+        long bytes = cluster.content.size(pin.cid());
+        List<PeerId> holders = SimulatedCluster.await(peer.get(Pinset.class).allocateBlocks(pin));
+        for (long left = bytes; left > 0; left -= BLOCK_BYTES) {
+            target.receive((int) Math.min(left, BLOCK_BYTES));
+        }
+        holders.stream()
+                .map(cluster::peer)
+                .filter(holder -> cluster.connected(peer, holder))
+                .forEach(holder -> holder.node.copies.add(pin.cid()));
+        meanwhile.run();
+        target.pin(pin.options().replicationMin() > 0 ? pin.withAllocations(holders) : pin, isCar ? -1 : bytes);
+        return pin.cid();
+    }
+
+    @Override
+    public Entry next() {
+        return null;
+    }
+}
