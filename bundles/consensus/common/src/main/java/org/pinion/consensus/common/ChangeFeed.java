@@ -62,7 +62,9 @@ public final class ChangeFeed {
         for (PinsetListener listener : listeners.get()) {
             for (PinChange change : changes) {
                 try {
-                    if (change.pinned()) {
+                    if (change.conflicted()) {
+                        listener.conflicted(change.pin().cid());
+                    } else if (change.pinned()) {
                         listener.pinned(change.pin());
                     } else {
                         listener.unpinned(change.pin());

@@ -20,5 +20,11 @@ import org.pinion.spi.Pin;
  *
  * @param pin how the pin is now, or was before it was removed
  * @param pinned false = removed
+ * @param conflicted true if this only reports that the pin has concurrent versions
  */
-public record PinChange(Pin pin, boolean pinned) {}
+public record PinChange(Pin pin, boolean pinned, boolean conflicted) {
+    /** A pin was stored or removed. */
+    public PinChange(Pin pin, boolean pinned) {
+        this(pin, pinned, false);
+    }
+}

@@ -37,6 +37,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.gossip.HeadsTopic;
+import org.pinion.consensus.crdt.replica.PinOperation;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.replica.ReplicaStorage;
 import org.pinion.consensus.crdt.store.SnapshotRows;
@@ -49,6 +50,7 @@ import org.pinion.consensus.crdt.transport.DagStreamClient;
 import org.pinion.consensus.crdt.transport.DagStreamServer;
 import org.pinion.consensus.crdt.transport.SnapshotSender;
 import org.pinion.consensus.crdt.writes.LocalWrites;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.libp2p.api.BlockExchanges;
@@ -62,11 +64,14 @@ import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.History;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
@@ -113,6 +118,7 @@ import org.slf4j.LoggerFactory;
         properties = "OSGI-INF/defaults.properties")
 public final class CrdtConsensus
         implements Consensus,
+                ConditionalConsensus,
                 Membership,
                 TrustPolicy,
                 History,
@@ -300,7 +306,28 @@ public final class CrdtConsensus
         return follower ? refused() : peer.submit(SetKey.of(pin.cid()), null);
     }
 
-    private static CompletionStage<Void> refused() {
+    @Override
+    public PinVersions read(Cid cid) {
+        Replica replica = peer.replica();
+        // A write waits for the replica, which rejects it if there are further versions.
+        return replica == null ? PinVersions.of(cid, pins.get().get(cid).orElse(null)) : replica.versions(cid);
+    }
+
+    @Override
+    public CompletionStage<Boolean> write(PinWrite write) {
+        if (closed) {
+            return LocalWrites.closing();
+        }
+        return follower ? refused() : codec.call(form -> peer.submit(PinOperation.of(write, form)));
+    }
+
+    @Override
+    public boolean isCaughtUp() {
+        Replica replica = peer.replica();
+        return !closed && replica != null && !replica.unpins().isDeferring();
+    }
+
+    private static <T> CompletionStage<T> refused() {
         return CompletableFuture.failedFuture(new ClusterException(
                 ErrorCode.FORBIDDEN, "this peer is configured to be in follower mode. Write operations are disabled"));
     }

@@ -33,6 +33,7 @@ import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.gossip.AnnouncementLimiter;
 import org.pinion.consensus.crdt.gossip.HeadsAnnouncer;
 import org.pinion.consensus.crdt.replica.CatchUpUnpins;
+import org.pinion.consensus.crdt.replica.PinOperation;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.store.DagHeads;
 import org.pinion.consensus.crdt.store.SnapshotRows;
@@ -87,7 +88,7 @@ final class CrdtPeer implements MergeTarget {
     private final LongAdder written = new LongAdder();
     private final LongAdder merged = new LongAdder();
     private final AtomicReference<@Nullable CompactionTask> compacting = new AtomicReference<>();
-    private @Nullable Replica replica;
+    private volatile @Nullable Replica replica;
     private Cancellable rebroadcastTimer = () -> {};
     private Cancellable repairTimer = () -> {};
 
@@ -195,12 +196,14 @@ final class CrdtPeer implements MergeTarget {
     void use(@Nullable Replica newReplica) {
         lane.assertInside();
         feed.synced(List.of()); // A datastore fsyncs when it is closed.
+        if (newReplica != null) {
+            deferUnpins(newReplica); // Before other threads can take the replica for caught up.
+        }
         replica = newReplica;
         shownHeads = newReplica == null ? null : newReplica.heads();
         if (newReplica == null) {
             return;
         }
-        deferUnpins(newReplica);
         adopt(newReplica);
         scanForMissing(newReplica);
         writes.flushIfDue();
@@ -252,6 +255,11 @@ final class CrdtPeer implements MergeTarget {
         return writes.submit(key, value);
     }
 
+    /** Queues a conditional operation, and completes with its outcome. Thread-safe. */
+    CompletionStage<Boolean> submit(PinOperation operation) {
+        return writes.submit(operation).thenApply(done -> operation.isAccepted());
+    }
+
     private void announceWritten(Replica.Written changes) {
         written.add(changes.nodes().size());
         changes.nodes().forEach(exchange::haveNewBlock);
@@ -298,6 +306,11 @@ final class CrdtPeer implements MergeTarget {
 
     @Override
     public void changed(List<PinChange> changes) {
+        notifyAfterSync(changes);
+        writes.flushIfDue(); // A merge may have logged removals.
+    }
+
+    private void notifyAfterSync(List<PinChange> changes) {
         if (changes.isEmpty()) {
             return;
         }

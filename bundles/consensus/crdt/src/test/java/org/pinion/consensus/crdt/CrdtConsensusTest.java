@@ -47,6 +47,9 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.PinWrite.Intent;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
@@ -109,6 +112,26 @@ class CrdtConsensusTest {
 
         assertThat(peer.names()).isEmpty();
         assertThat(peer.events()).containsExactly("+one", "-one");
+    }
+
+    @Test
+    void anUnpinReachesThePeerThatMovedThePinMeanwhile() {
+        TestPeer a = start("a", OPEN);
+        TestPeer b = start("b", OPEN);
+        Pin pin = Pin.of(TestReplica.SHARED, PinOptions.builder().build());
+        PinWrite create = new PinWrite(a.consensus.read(pin.cid()), pin, Intent.OPERATOR);
+        assertThat(a.consensus.write(create).toCompletableFuture().join()).isTrue();
+        assertThat(a.consensus.write(create).toCompletableFuture().join()).isFalse();
+        TestPeer.await("the pin", () -> b.pins.size() == 1 && b.consensus.isCaughtUp());
+        stop(b);
+        a.consensus.logUnpin(pin).toCompletableFuture().join();
+        stop(a);
+        TestPeer mover = start("b", OPEN);
+        PinWrite move = new PinWrite(mover.consensus.read(pin.cid()), pin, Intent.MOVE);
+        assertThat(mover.consensus.write(move).toCompletableFuture().join()).isTrue();
+        TestPeer remover = start("a", OPEN);
+        TestPeer.await("the unpin", () -> mover.pins.size() == 0);
+        assertThat(remover.events()).isEmpty();
     }
 
     @Test

@@ -40,6 +40,10 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
@@ -48,6 +52,8 @@ import org.pinion.state.ProtobufPinCodec;
 
 /** A replica in memory. */
 public final class TestReplica {
+    public static final Cid SHARED = Cid.parse("QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn");
+
     public final MemoryStore store = new MemoryStore();
     public final TestServices services = new TestServices();
     public final PinStateComponent pins = new PinStateComponent(services.context());
@@ -71,6 +77,30 @@ public final class TestReplica {
         Replica.Written written = replica.commit(group);
         changes.addAll(written.changes());
         return written.nodes();
+    }
+
+    public PinVersions versions() {
+        return replica.versions(SHARED);
+    }
+
+    /** The names of the shared pin's versions. */
+    public List<String> names() {
+        return versions().all().stream().map(pin -> pin.options().name()).toList();
+    }
+
+    /** A write of the shared pin that depends on its current versions. */
+    public PinOperation operation(Intent intent, String name) {
+        Pin pin = Pin.of(SHARED, PinOptions.builder().name(name).build());
+        return PinOperation.of(new PinWrite(versions(), pin, intent), codec);
+    }
+
+    public List<Cid> write(Intent intent, String name) {
+        return replica.commit(List.of(operation(intent, name))).nodes();
+    }
+
+    /** Merges all nodes of another replica, newest first. */
+    public void hear(TestReplica other) {
+        hear(other.replica.heads().cids(), other::block, new Random(1));
     }
 
     public static PinOperation put(Pin pin) {

@@ -155,6 +155,10 @@ public final class DagCompaction {
         } else if (nextTombstone != null) {
             nextTombstone = tombstones(nextTombstone, batch);
         } else {
+            if (!dryRun) {
+                batch.deleteRange(Space.META, CrdtRows.REMOVALS, CrdtRows.endOf(CrdtRows.REMOVALS));
+                store.write(batch, Durability.LATER);
+            }
             return false;
         }
         if (!dryRun && !batch.isEmpty()) {

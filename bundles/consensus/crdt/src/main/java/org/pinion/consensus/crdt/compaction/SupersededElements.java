@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -25,9 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta.Element;
 import org.pinion.consensus.crdt.dag.DeltaCodec;
+import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.replica.Frontier;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.CrdtRows.ElementId;
+import org.pinion.consensus.crdt.store.SetView.StoredElement;
 import org.pinion.consensus.crdt.store.SetView.Winner;
 import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
@@ -42,7 +46,7 @@ import org.pinion.spi.flow.Cursor;
  * Finds elements that a later write of the same key has superseded: a pin that was changed a thousand times has a
  * thousand elements. They can be tombstoned safely, because any peer that removes the newer element has observed them,
  * or eventually would have. An element that is concurrent with the winner stays: a peer that removes the winner may not
- * know it, and it then becomes the value.
+ * know it, and it then becomes the value. So does an element of the {@link Frontier}, whose owners the winner may lack.
  *
  * <p>Causal order is derived from cut nodes, of which every other node is an ancestor or a descendant. When peers write
  * one after another, every node is a cut node. Confined to the replica's thread.
@@ -67,6 +71,7 @@ final class SupersededElements {
 
     private boolean isWhole = true;
     private byte @Nullable [] from = ELEMENTS;
+    private @Nullable SetKey lastKey;
     private long found;
     private long writtenBytes;
 
@@ -134,15 +139,28 @@ final class SupersededElements {
                 from = Arrays.copyOf(row.key(), row.key().length + 1);
                 ElementId place = ElementId.of(row.key());
                 long height = Varint.read(ByteBuffer.wrap(row.value()));
-                if (isReplaced(place, height)) {
-                    Element tombstone = Element.tombstone(place.key(), place.block());
-                    replaced.add(tombstone);
-                    found++;
-                    writtenBytes += DeltaCodec.sizeIn(tombstone) + row.key().length;
+                if (!place.key().equals(lastKey) && isReplaced(place, height)) {
+                    lastKey = place.key();
+                    addTombstones(place.key(), replaced);
                 }
             }
         }
         return replaced;
+    }
+
+    /** Takes a whole key, oldest first: an element returns to the frontier if it outlives the one that has seen it. */
+    private void addTombstones(SetKey key, List<Element> replaced) {
+        List<StoredElement> elements = new ArrayList<>(set.elements(key));
+        elements.removeAll(new Frontier(key, set, null).elements());
+        elements.sort(Comparator.comparing(StoredElement::priority, Long::compareUnsigned));
+        for (StoredElement element : elements) {
+            if (isReplaced(new ElementId(key, element.block()), element.priority())) {
+                Element tombstone = Element.tombstone(key, element.block());
+                replaced.add(tombstone);
+                found++;
+                writtenBytes += DeltaCodec.sizeIn(tombstone) + CrdtRows.tombstone(key, element.block()).length;
+            }
+        }
     }
 
     private boolean isReplaced(ElementId place, long height) {

@@ -22,7 +22,7 @@ import org.pinion.ipld.multiformats.Multihash;
 /**
  * The changes that one DAG node carries.
  *
- * @param elements the keys that are set; their IDs are empty and refer to the node itself
+ * @param elements the keys that are set; their IDs are empty or hold a {@link Lineage}
  * @param tombstones the elements of other nodes that are removed; their values are empty
  * @param priority the node's height in the DAG, starting at 1; unsigned
  */
@@ -40,7 +40,7 @@ public record Delta(List<Element> elements, List<Element> tombstones, long prior
      * One entry of a delta.
      *
      * @param key the key, with a leading slash
-     * @param id {@code "/" base32(multihash)} of the node that set it, or empty
+     * @param id {@code "/" base32(multihash)} of the node that set it, or a put's lineage
      * @param value the value that the key is set to, or empty
      */
     public record Element(String key, String id, byte[] value) {
@@ -48,6 +48,10 @@ public record Delta(List<Element> elements, List<Element> tombstones, long prior
 
         public static Element put(SetKey key, byte[] value) {
             return new Element(key.text(), "", value);
+        }
+
+        public static Element put(SetKey key, byte[] value, Lineage lineage) {
+            return new Element(key.text(), lineage.id(), value);
         }
 
         public static Element tombstone(SetKey key, Multihash block) {

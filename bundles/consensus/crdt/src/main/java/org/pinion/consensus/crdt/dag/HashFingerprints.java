@@ -70,7 +70,7 @@ public final class HashFingerprints {
         return i;
     }
 
-    private static long print(Multihash hash) {
+    static long print(Multihash hash) {
         byte[] bytes = hash.bytes();
         long print = 1;
         for (int i = bytes.length - 1; i >= Math.max(0, bytes.length - Long.BYTES); i--) {

@@ -38,7 +38,7 @@ public final class CatchUpUnpins {
     private static final long MAX_CHECKS = Duration.ofMinutes(30).dividedBy(CHECK);
 
     private final DeferredUnpins deferred;
-    private boolean deferring;
+    private volatile boolean deferring;
     private long checks;
 
     /**
@@ -56,6 +56,7 @@ public final class CatchUpUnpins {
         deferred = new DeferredUnpins(storage.store(), storage.pins(), storage.codec());
     }
 
+    /** Thread-safe. */
     public boolean isDeferring() {
         return deferring;
     }

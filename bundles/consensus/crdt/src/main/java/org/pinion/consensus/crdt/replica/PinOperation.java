@@ -14,18 +14,45 @@
 package org.pinion.consensus.crdt.replica;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.PinWrite.Intent;
+import org.pinion.spi.state.PinCodec;
 
 /**
  * A caller's change of one pin that is not durable yet.
  *
  * @param key the pin's key
  * @param value the encoded pin, or null to remove it
- * @param done completes when the change is durable
+ * @param done completes when the change is durable or rejected
+ * @param condition the write that the change comes from, or null if it is unconditional
+ * @param rejected set by the replica if the pin has changed since it was read
  */
 @SuppressWarnings("ArrayRecordComponent") // operations are never compared
-public record PinOperation(SetKey key, byte @Nullable [] value, CompletableFuture<Void> done) {
+public record PinOperation(
+        SetKey key,
+        byte @Nullable [] value,
+        CompletableFuture<Void> done,
+        @Nullable PinWrite condition,
+        AtomicBoolean rejected) {
+    /** Creates an unconditional operation. */
+    public PinOperation(SetKey key, byte @Nullable [] value, CompletableFuture<Void> done) {
+        this(key, value, done, null, new AtomicBoolean());
+    }
+
+    /** Creates a conditional operation. */
+    public static PinOperation of(PinWrite write, PinCodec codec) {
+        byte[] value = write.intent() == Intent.REMOVE ? null : codec.encode(write.pin());
+        return new PinOperation(SetKey.of(write.pin().cid()), value, new CompletableFuture<>(), write, new AtomicBoolean());
+    }
+
+    /** Returns the outcome, once {@link Replica#commit} or {@link Replica#append} has returned. */
+    public boolean isAccepted() {
+        return !rejected.get();
+    }
+
     /** Estimates the operation's size in memory and in a delta. */
     public int bytes() {
         byte[] bytes = value;

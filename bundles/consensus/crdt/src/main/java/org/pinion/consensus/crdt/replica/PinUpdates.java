@@ -136,7 +136,7 @@ final class PinUpdates {
     }
 
     /** The key determines the CID, as in the reference's listings. */
-    private static Pin of(Cid cid, Pin pin) {
+    static Pin of(Cid cid, Pin pin) {
         return pin.cid().equals(cid)
                 ? pin
                 : new Pin(

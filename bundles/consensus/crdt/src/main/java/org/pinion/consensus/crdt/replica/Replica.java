@@ -21,15 +21,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.DeltaBuilder;
+import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.replica.PinUpdates.Mode;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.DagHeads;
+import org.pinion.consensus.crdt.store.DeltaMerge;
 import org.pinion.consensus.crdt.store.MissingNodes;
 import org.pinion.consensus.crdt.store.OperationLog;
 import org.pinion.consensus.crdt.store.PrunedNodes;
@@ -39,6 +42,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -68,6 +72,8 @@ public final class Replica {
     private final OperationLog operations;
     private final PinUpdates updates;
     private final CatchUpUnpins unpins;
+    private final VersionedPins versions;
+    private final LocalRemovals removals;
     /** The purpose of the change in progress. */
     private Purpose purpose = Purpose.RECORDS;
 
@@ -125,6 +131,13 @@ public final class Replica {
         operations = OperationLog.load(store);
         updates = new PinUpdates(storage, set, operations);
         unpins = new CatchUpUnpins(storage);
+        versions = new VersionedPins(storage, set, operations);
+        removals = new LocalRemovals(store, operations, updates);
+    }
+
+    /** Reads a pin with its concurrent versions. Thread-safe; a write rejects a result that overlapped a change. */
+    public PinVersions versions(Cid cid) {
+        return versions.read(cid);
     }
 
     public CatchUpUnpins unpins() {
@@ -172,20 +185,39 @@ public final class Replica {
 
     /** Writes operations on distinct keys as new nodes, which are durable when this returns. */
     public Written commit(List<PinOperation> group) {
-        return withRollback(Mode.ALL, purpose(group), () -> commitGroup(group));
+        if (operations.size() == 0) {
+            return withRollback(Mode.ALL, purpose(group), () -> commitGroup(group));
+        }
+        // Logged operations are older, and would otherwise override the group.
+        Written logged = flushLog();
+        Written written = commit(group);
+        return new Written(
+                Stream.concat(logged.nodes.stream(), written.nodes.stream()).toList(),
+                Stream.concat(logged.changes.stream(), written.changes.stream()).toList());
     }
 
     private Written commitGroup(List<PinOperation> group) {
+        WriteBatch batch = new WriteBatch();
         DeltaBuilder draft = new DeltaBuilder();
         for (PinOperation operation : group) {
+            Lineage lineage = versions.admit(operation);
+            if (lineage == null) {
+                continue;
+            }
             byte[] value = operation.value();
             if (value != null) {
-                draft.put(Delta.Element.put(operation.key(), value));
+                draft.put(Delta.Element.put(operation.key(), value, lineage));
             } else {
-                draft.remove(operation.key(), set.tombstones(operation.key()));
+                draft.remove(operation.key(), recordRemoval(batch, operation.key()));
             }
         }
-        return write(draft, new WriteBatch());
+        return write(draft, batch);
+    }
+
+    private List<Delta.Element> recordRemoval(WriteBatch batch, SetKey key) {
+        List<Delta.Element> tombstones = set.tombstones(key);
+        removals.record(batch, key, tombstones);
+        return tombstones;
     }
 
     /** Appends operations to the log. When this returns they are durable and in the pin set, but not in a node yet. */
@@ -201,12 +233,16 @@ public final class Replica {
         WriteBatch batch = new WriteBatch();
         List<PinChange> changes = new ArrayList<>();
         for (PinOperation operation : group) {
+            Lineage lineage = versions.admit(operation);
+            if (lineage == null) {
+                continue;
+            }
             byte[] value = operation.value();
             if (value != null) {
-                operations.put(batch, operation.key(), value);
+                operations.put(batch, operation.key(), value, lineage);
                 updates.pin(batch, operation.key(), value, changes);
             } else {
-                operations.remove(batch, operation.key(), set.tombstones(operation.key()));
+                operations.remove(batch, operation.key(), recordRemoval(batch, operation.key()));
                 updates.unpin(batch, operation.key(), changes);
             }
         }
@@ -221,7 +257,10 @@ public final class Replica {
             WriteBatch batch = new WriteBatch();
             operations.clear(batch);
             Written written = write(operations.draft(), batch);
+            // A logged removal may have hidden concurrent puts until now.
+            List<SetKey> uncovered = operations.removedKeys();
             operations.forget();
+            versions.reportConflicts(uncovered, written.changes());
             return written;
         });
     }
@@ -275,7 +314,8 @@ public final class Replica {
     }
 
     /**
-     * Merges a fetched node, which becomes durable with the next fsync.
+     * Merges a fetched node, which becomes durable with the next fsync. It may add removals to the operation log, which the
+     * caller has to {@linkplain #flushLog flush} even without batching.
      *
      * @param announced true if a peer announced it as a head, false if it was wanted
      */
@@ -295,7 +335,17 @@ public final class Replica {
         Multihash block = node.hash();
         WriteBatch batch = new WriteBatch();
         List<PinChange> changes = new ArrayList<>();
-        updates.apply(batch, node, set.stage(batch, node), changes);
+        DeltaMerge.Outcome outcome = set.stage(batch, node);
+        Set<SetKey> contested = new LinkedHashSet<>(outcome.contested());
+        outcome.elements().forEach((key, element) -> {
+            if (operations.get(key) != null) {
+                contested.add(key);
+            }
+            if (element.lineage().isAmendment()) {
+                removals.repeat(batch, key, () -> outcome.elementsAfter(key, set), changes);
+            }
+        });
+        updates.apply(batch, node, outcome, changes);
         if (announced && !isWanted(block)) {
             // It becomes a head before its ancestors arrive, so that local writes in the meantime build on it.
             heads.add(batch, block, node.delta().priority());
@@ -308,6 +358,7 @@ public final class Replica {
         wanted.forEach(below -> batch.put(Space.META, CrdtRows.wanted(below.multihash()), CrdtRows.NOTHING));
         node.parents().forEach(parent -> heads.remove(batch, parent.multihash()));
         write(batch, Durability.LATER);
+        versions.reportConflicts(contested, changes);
         justWanted.remove(block);
         for (int i = 0; i < wanted.size() && justWanted.size() < MAX_JUST_WANTED; i++) {
             justWanted.add(wanted.get(i).multihash());
@@ -338,7 +389,7 @@ public final class Replica {
 
     /** Starts merging another peer's snapshot. */
     public SnapshotMerge snapshotMerge() {
-        SnapshotMerge started = new SnapshotMerge(this, updates);
+        SnapshotMerge started = new SnapshotMerge(this, updates, versions, removals);
         snapshotMerge = started;
         return started;
     }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.DeltaCodec;
+import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.replica.PinUpdates.Mode;
 import org.pinion.consensus.crdt.store.CrdtRows;
@@ -41,7 +42,6 @@ import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -69,18 +69,22 @@ public final class SnapshotMerge {
     private final PrunedNodes pruned;
     private final DagHeads heads;
     private final PinUpdates updates;
+    private final VersionedPins versions;
+    private final LocalRemovals removals;
     /** The nodes that the other peer has pruned. */
     private final PrunedNodes remotePruned;
     /** The key after the last compared element, without its row prefix. */
     private byte[] reached = {};
 
-    SnapshotMerge(Replica replica, PinUpdates updates) {
+    SnapshotMerge(Replica replica, PinUpdates updates, VersionedPins versions, LocalRemovals removals) {
         this.replica = replica;
         store = replica.store();
         set = replica.set();
         pruned = replica.pruned();
         heads = replica.heads();
         this.updates = updates;
+        this.versions = versions;
+        this.removals = removals;
         WriteBatch batch = new WriteBatch(Purpose.RECORDS);
         remotePruned = new PrunedNodes(store, CrdtRows.PRUNED_REMOTELY);
         if (remotePruned.any()) {
@@ -226,6 +230,11 @@ public final class SnapshotMerge {
         replica.endSnapshotMerge();
     }
 
+    private static StoredElement element(Multihash block, Delta retained) {
+        Lineage lineage = retained.elements().stream().findFirst().map(Lineage::of).orElse(Lineage.PLAIN);
+        return new StoredElement(block, retained.priority(), lineage);
+    }
+
     /** The changes of one batch, and a view of the set that includes them. */
     private final class Changes implements SetView {
         final WriteBatch batch = new WriteBatch();
@@ -248,7 +257,7 @@ public final class SnapshotMerge {
             size++;
             added.computeIfAbsent(place.key(), key -> new HashMap<>()).put(place.block(), delta);
             set.retain(batch, place.key(), place.block(), delta);
-            batch.put(Space.ELEMENTS, CrdtRows.element(place.key(), place.block()), Varint.encode(delta.priority()));
+            batch.put(Space.ELEMENTS, CrdtRows.element(place.key(), place.block()), CrdtRows.encode(element(place.block(), delta)));
         }
 
         void write(List<PinChange> changes) {
@@ -260,9 +269,18 @@ public final class SnapshotMerge {
                 Set<SetKey> keys = new LinkedHashSet<>(ended.keySet());
                 keys.addAll(added.keySet());
                 Map<SetKey, Optional<Winner>> winners = new LinkedHashMap<>();
+                List<SetKey> contested = new ArrayList<>();
                 for (SetKey key : keys) {
                     Winner best = DeltaMerge.best(key, ended.getOrDefault(key, Set.of()), this);
-                    if (!Objects.equals(best, set.winner(key))) {
+                    Winner before = set.winner(key);
+                    Map<Multihash, Delta> puts = added.getOrDefault(key, Map.of());
+                    if (before != null || puts.size() > 1 || replica.operations().get(key) != null) {
+                        contested.add(key);
+                    }
+                    if (puts.entrySet().stream().anyMatch(put -> element(put.getKey(), put.getValue()).lineage().isAmendment())) {
+                        removals.repeat(batch, key, () -> elements(key), these);
+                    }
+                    if (!Objects.equals(best, before)) {
                         winners.put(key, Optional.ofNullable(best));
                     }
                 }
@@ -276,6 +294,7 @@ public final class SnapshotMerge {
                                 .value(),
                         these);
                 replica.write(batch, Durability.LATER);
+                versions.reportConflicts(contested, these);
                 return these;
             });
             changes.addAll(these);
@@ -290,7 +309,8 @@ public final class SnapshotMerge {
         public List<StoredElement> elements(SetKey key) {
             List<StoredElement> all = new ArrayList<>(set.elements(key));
             added.getOrDefault(key, Map.of())
-                    .forEach((block, delta) -> all.add(new StoredElement(block, delta.priority())));
+                    .forEach((block, delta) -> all.add(element(block, delta)));
+            all.removeIf(one -> ended.getOrDefault(key, Set.of()).contains(one.block()));
             return all;
         }
 

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.store.SetView.StoredElement;
 import org.pinion.consensus.crdt.store.SetView.Winner;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -31,7 +32,7 @@ import org.pinion.spi.flow.Cursor;
  *
  * <pre>
  * DAG       mh                       node, only once it is merged
- * ELEMENTS  's' key mh               varint(priority)                     live element
+ * ELEMENTS  's' key mh               varint(priority) lineage             live element
  *           't' key mh               empty                                tombstone
  *           'k' key                  varint(priority) varint(index) mh    the key's winning element
  *           'v' key mh               delta of one key    retained element of a pruned node; indexes refer to this delta
@@ -40,6 +41,7 @@ import org.pinion.spi.flow.Cursor;
  * META      consensus/crdt/h/ mh     varint(height)                       head
  *           consensus/crdt/w/ mh     empty                                wanted node: linked to, but not stored yet
  *           consensus/crdt/o/ seq(8) delta of one key                     acknowledged, but not in a node yet
+ *           consensus/crdt/r/ key    fingerprint(8)*                      elements that this peer has removed
  *           consensus/crdt/adopted   CID bytes                            imported pins up to this CID are in the DAG
  *           consensus/crdt/dirty     mh                     nodes after this key may link to missing ones
  *           consensus/crdt/version   01, 02                               this layout; 01: without f, g and v
@@ -58,6 +60,7 @@ public final class CrdtRows {
     public static final byte[] HEADS = ascii("consensus/crdt/h/");
     public static final byte[] WANTED = ascii("consensus/crdt/w/");
     static final byte[] OPERATIONS = ascii("consensus/crdt/o/");
+    public static final byte[] REMOVALS = ascii("consensus/crdt/r/");
     public static final byte[] ADOPTED = ascii("consensus/crdt/adopted");
     public static final byte[] DIRTY = ascii("consensus/crdt/dirty");
     public static final byte[] VERSION = ascii("consensus/crdt/version");
@@ -87,6 +90,10 @@ public final class CrdtRows {
     static byte[] operation(long sequence) {
         return join(
                 OPERATIONS, ByteBuffer.allocate(Long.BYTES).putLong(sequence).array());
+    }
+
+    public static byte[] removal(SetKey key) {
+        return join(REMOVALS, key.packed());
     }
 
     static byte[] elements(SetKey key) {
@@ -122,6 +129,10 @@ public final class CrdtRows {
 
     public static byte[] winner(SetKey key) {
         return join(new byte[] {'k'}, key.packed());
+    }
+
+    public static byte[] encode(StoredElement element) {
+        return join(Varint.encode(element.priority()), element.lineage().encode());
     }
 
     public static byte[] encode(Winner winner) {

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.Delta.Element;
+import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.store.SetView.StoredElement;
 import org.pinion.consensus.crdt.store.SetView.Winner;
@@ -44,7 +46,7 @@ public final class DeltaMerge {
     private final SetView view;
     private final Map<SetKey, Set<Multihash>> tombstones = new LinkedHashMap<>();
     private final Map<SetKey, Optional<Winner>> uncovered = new HashMap<>();
-    private final Set<SetKey> elements = new LinkedHashSet<>();
+    private final Map<SetKey, StoredElement> elements = new LinkedHashMap<>();
     private final Map<SetKey, Optional<Winner>> winners = new LinkedHashMap<>();
 
     private DeltaMerge(Delta delta, Multihash block, SetView view) {
@@ -57,18 +59,32 @@ public final class DeltaMerge {
      * The changes to the set.
      *
      * @param tombstones the elements to remove, by key
-     * @param elements the keys for which the merged node becomes a live element
+     * @param elements the merged node's live elements
      * @param winners the keys whose value changes, with the new winning element; empty if the key is removed
+     * @param contested the affected keys that keep a live element of another node
      */
     public record Outcome(
-            Map<SetKey, Set<Multihash>> tombstones, Set<SetKey> elements, Map<SetKey, Optional<Winner>> winners) {}
+            Map<SetKey, Set<Multihash>> tombstones,
+            Map<SetKey, StoredElement> elements,
+            Map<SetKey, Optional<Winner>> winners,
+            List<SetKey> contested) {
+        /** Returns the live elements that a key has once this outcome is applied to {@code before}. */
+        public List<StoredElement> elementsAfter(SetKey key, SetView before) {
+            Set<Multihash> removed = tombstones.getOrDefault(key, Set.of());
+            return Stream.concat(before.elements(key).stream(), Stream.ofNullable(elements.get(key)))
+                    .filter(element -> !removed.contains(element.block()))
+                    .toList();
+        }
+    }
 
     /** Computes the effect of the delta of node {@code block} on the set in {@code view}. */
     static Outcome merge(Delta delta, Multihash block, SetView view) {
         DeltaMerge merge = new DeltaMerge(delta, block, view);
         merge.applyTombstones();
         merge.applyElements();
-        return new Outcome(merge.tombstones, merge.elements, merge.winners);
+        List<SetKey> contested = new ArrayList<>();
+        merge.uncovered.forEach((key, other) -> other.ifPresent(any -> contested.add(key)));
+        return new Outcome(merge.tombstones, merge.elements, merge.winners, contested);
     }
 
     private void applyTombstones() {
@@ -127,7 +143,8 @@ public final class DeltaMerge {
         for (int i = 0; i < delta.elements().size(); i++) {
             Element element = delta.elements().get(i);
             SetKey key = SetKey.of(element.key());
-            if (elements.add(key) && isTombstoned(key)) {
+            StoredElement stored = new StoredElement(block, delta.priority(), Lineage.of(element));
+            if (elements.putIfAbsent(key, stored) == null && isTombstoned(key)) {
                 dead.add(key);
             }
             // Each element is compared with the state before the delta. If several win, the last one stays.
@@ -135,7 +152,7 @@ public final class DeltaMerge {
                 winners.put(key, Optional.of(new Winner(block, delta.priority(), i)));
             }
         }
-        elements.removeAll(dead);
+        elements.keySet().removeAll(dead);
     }
 
     private boolean isTombstoned(SetKey key) {

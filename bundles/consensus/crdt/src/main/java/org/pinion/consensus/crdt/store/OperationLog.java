@@ -14,6 +14,7 @@
 package org.pinion.consensus.crdt.store;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +26,9 @@ import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.Delta.Element;
 import org.pinion.consensus.crdt.dag.DeltaBuilder;
 import org.pinion.consensus.crdt.dag.DeltaCodec;
+import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.store.SetView.StoredElement;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -35,10 +38,10 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * The operations that are acknowledged but not in a node yet, the latest one per key. With batching, many of them form
- * one node. Each is stored as a row, so it survives a restart. Not thread-safe.
+ * one node. Each is stored as a row, so it survives a restart. Only {@link #get} is thread-safe.
  */
 public final class OperationLog {
-    private final Map<SetKey, Entry> entries = new LinkedHashMap<>();
+    private final Map<SetKey, Entry> entries = Collections.synchronizedMap(new LinkedHashMap<>());
     private long nextSequence;
     private long bytes;
 
@@ -58,6 +61,11 @@ public final class OperationLog {
         /** Returns the key's new value, or null for a removal. */
         public byte @Nullable [] value() {
             return delta.elements().isEmpty() ? null : delta.elements().get(0).value();
+        }
+
+        /** Returns the lineage of the put, or null for a removal. */
+        public @Nullable Lineage lineage() {
+            return delta.elements().isEmpty() ? null : Lineage.of(delta.elements().get(0));
         }
 
         /** Returns the nodes whose elements for the key are tombstoned. */
@@ -108,6 +116,21 @@ public final class OperationLog {
         return entries.get(key);
     }
 
+    /** Returns a key's elements without those that a logged removal has observed. */
+    public List<StoredElement> withoutRemoved(SetKey key, List<StoredElement> elements) {
+        Entry entry = entries.get(key);
+        Set<Multihash> removed = entry == null ? Set.of() : entry.removed();
+        return elements.stream().filter(one -> !removed.contains(one.block())).toList();
+    }
+
+    /** Returns the keys whose entries have tombstones. */
+    public List<SetKey> removedKeys() {
+        return entries.entrySet().stream()
+                .filter(entry -> !entry.getValue().delta.tombstones().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     public int size() {
         return entries.size();
     }
@@ -118,10 +141,10 @@ public final class OperationLog {
     }
 
     /** Stages a put, which replaces the key's previous entry but keeps its tombstones. */
-    public void put(WriteBatch batch, SetKey key, byte[] value) {
+    public void put(WriteBatch batch, SetKey key, byte[] value, Lineage lineage) {
         Entry old = entries.get(key);
         List<Element> tombstones = old == null ? List.of() : old.delta.tombstones();
-        replace(batch, key, new Delta(List.of(Element.put(key, value)), tombstones, 0));
+        replace(batch, key, new Delta(List.of(Element.put(key, value, lineage)), tombstones, 0));
     }
 
     /** Stages the removal of the elements in {@code tombstones} and of any logged put for the key. */

@@ -16,6 +16,7 @@ package org.pinion.consensus.crdt.store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.Delta;
+import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.ipld.multiformats.Multihash;
 
@@ -42,8 +43,18 @@ public interface SetView {
      *
      * @param block the node that set it
      * @param priority that node's priority
+     * @param lineage what it was derived from; plain if an earlier release merged it
      */
-    record StoredElement(Multihash block, long priority) {}
+    record StoredElement(Multihash block, long priority, Lineage lineage) {
+        public long fingerprint() {
+            return Lineage.fingerprint(block);
+        }
+
+        /** Returns the priority of the put that stated the operator's terms in this element. */
+        public long revision() {
+            return lineage.statesTerms() ? priority : lineage.revision();
+        }
+    }
 
     /**
      * The element that gives a key its value.

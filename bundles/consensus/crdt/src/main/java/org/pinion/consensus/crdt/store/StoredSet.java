@@ -23,6 +23,7 @@ import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.Delta.Element;
 import org.pinion.consensus.crdt.dag.DeltaCodec;
+import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.support.BoundedMap;
 import org.pinion.ipld.multiformats.Multihash;
@@ -35,7 +36,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
-/** The set as stored in the datastore, in the layout of {@link CrdtRows}. Not thread-safe. */
+/** The set as stored in the datastore, in the layout of {@link CrdtRows}. Only {@link #winner}, {@link #elements} and {@link #liveElements} are thread-safe. */
 public final class StoredSet implements SetView {
     private static final int CACHED_DELTAS = 4;
 
@@ -80,7 +81,8 @@ public final class StoredSet implements SetView {
         try (Cursor<Row> rows = CrdtRows.scan(store, Space.ELEMENTS, prefix)) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 Multihash block = Multihash.ofBytes(CrdtRows.suffix(row.key(), prefix));
-                elements.add(new StoredElement(block, Varint.read(ByteBuffer.wrap(row.value()))));
+                ByteBuffer value = ByteBuffer.wrap(row.value());
+                elements.add(new StoredElement(block, Varint.read(value), Lineage.decode(value)));
             }
         }
         return elements;
@@ -123,8 +125,7 @@ public final class StoredSet implements SetView {
     }
 
     /** Returns a delta with only a node's elements for a key, or null if they have been removed meanwhile. */
-    @Nullable
-    Delta liveElements(SetKey key, Multihash block) {
+    public @Nullable Delta liveElements(SetKey key, Multihash block) {
         byte[] kept = store.get(Space.ELEMENTS, CrdtRows.value(key, block));
         byte[] node = kept == null ? store.get(Space.DAG, block.bytes()) : null;
         if (node != null) {
@@ -194,8 +195,7 @@ public final class StoredSet implements SetView {
     public DeltaMerge.Outcome merge(WriteBatch batch, Delta delta, Multihash block) {
         DeltaMerge.Outcome outcome = DeltaMerge.merge(delta, block, this);
         outcome.tombstones().forEach((key, blocks) -> blocks.forEach(ended -> removeElement(batch, key, ended)));
-        byte[] priority = Varint.encode(delta.priority());
-        outcome.elements().forEach(key -> batch.put(Space.ELEMENTS, CrdtRows.element(key, block), priority));
+        outcome.elements().forEach((key, element) -> batch.put(Space.ELEMENTS, CrdtRows.element(key, block), CrdtRows.encode(element)));
         stage(batch, outcome.winners());
         return outcome;
     }

@@ -97,16 +97,21 @@ public final class LocalWrites {
         this.faults = faults;
     }
 
-    /** Queues an operation. Thread-safe. */
+    /** Queues an unconditional operation. Thread-safe. */
     public CompletionStage<Void> submit(SetKey key, byte @Nullable [] value) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        return submit(new PinOperation(key, value, new CompletableFuture<>()));
+    }
+
+    /** Queues an operation. Thread-safe. */
+    public CompletionStage<Void> submit(PinOperation operation) {
+        SetKey key = operation.key();
+        byte[] value = operation.value();
         if (value != null && value.length > WriteQueue.MAX_VALUE_BYTES) {
             return failed(
                     ErrorCode.TOO_LARGE,
                     "pin " + key + " takes " + value.length + " bytes, the limit is " + WriteQueue.MAX_VALUE_BYTES);
         }
         int limit = settings.get().maxQueueSize();
-        PinOperation operation = new PinOperation(key, value, done);
         switch (queue.offer(operation, limit)) {
             case ENOUGH -> {
                 try {
@@ -126,7 +131,7 @@ public final class LocalWrites {
                 return closing();
             }
         }
-        return done;
+        return operation.done();
     }
 
     /** Starts a write on the lane. A lone caller that blocks on the result may run it inline. */
@@ -146,11 +151,11 @@ public final class LocalWrites {
     }
 
     /** Returns the failure that a write gets during shutdown. */
-    public static CompletionStage<Void> closing() {
+    public static <T> CompletionStage<T> closing() {
         return failed(ErrorCode.UNAVAILABLE, CLOSING);
     }
 
-    private static CompletionStage<Void> failed(ErrorCode code, String message) {
+    private static <T> CompletionStage<T> failed(ErrorCode code, String message) {
         return CompletableFuture.failedFuture(new ClusterException(code, message));
     }
 

@@ -26,16 +26,20 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.TestReplica;
 import org.pinion.consensus.crdt.dag.Delta;
+import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.offline.DagCheck;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.replica.ReplicaTest;
 import org.pinion.consensus.crdt.replica.SnapshotMerge;
+import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 
@@ -45,6 +49,37 @@ class DagCompactionTest {
         for (int seed = 0; seed < (Boolean.getBoolean("pinion.long") ? 20_000 : 150); seed++) {
             new History(seed).run();
         }
+    }
+
+    @Test
+    void concurrentVersionsSurviveCompactionAndASnapshot() {
+        TestReplica a = new TestReplica();
+        TestReplica b = new TestReplica();
+        a.write(Intent.OWNER, "z");
+        b.write(Intent.OPERATOR, "o");
+        a.hear(b);
+        a.write(Intent.MOVE, "once");
+        a.write(Intent.MOVE, "twice");
+        compact(a, 0);
+        assertThat(a.replica.set().elements(SetKey.of(TestReplica.SHARED))).hasSize(2);
+        TestReplica late = new TestReplica();
+        assertThat(late.replica.snapshotMerge().merge(rows(a))).anyMatch(PinChange::conflicted);
+        assertThat(late.names()).containsExactly("o", "twice");
+    }
+
+    @Test
+    void aRemovalOutlivesAnAmendmentInASnapshotAndIsRecordedUntilCompaction() {
+        TestReplica a = new TestReplica();
+        TestReplica b = new TestReplica();
+        a.write(Intent.OPERATOR, "first");
+        b.hear(a);
+        a.write(Intent.REMOVE, "");
+        b.write(Intent.MOVE, "moved");
+        compact(b, 0);
+        assertThat(a.replica.snapshotMerge().merge(rows(b))).isEmpty();
+        assertThat(a.replica.flushLog().nodes()).hasSize(1);
+        compact(a, 0);
+        assertThat(a.store.get(Space.META, CrdtRows.removal(SetKey.of(TestReplica.SHARED)))).isNull();
     }
 
     /** Peers that write, sync partially, compact, are interrupted and restart, in any order. */
