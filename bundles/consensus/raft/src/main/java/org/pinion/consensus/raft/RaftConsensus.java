@@ -37,6 +37,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
+import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RecordCommand;
@@ -47,6 +48,7 @@ import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
@@ -56,8 +58,11 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.QuorumState;
@@ -100,7 +105,7 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
 public final class RaftConsensus extends StoredRecords
-        implements Consensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
+        implements Consensus, ConditionalConsensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
 
@@ -242,12 +247,28 @@ public final class RaftConsensus extends StoredRecords
 
     @Override
     public CompletionStage<Void> logPin(Pin pin) {
-        return write(running -> codec.call(form -> running.write(new PinCommand(pin.cid(), form.encode(pin)))));
+        return asWriter(running -> codec.call(form -> running.write(new PinCommand(pin.cid(), form.encode(pin)))));
     }
 
     @Override
     public CompletionStage<Void> logUnpin(Pin pin) {
-        return write(running -> running.write(new PinCommand(pin.cid(), null)));
+        return asWriter(running -> running.write(new PinCommand(pin.cid(), null)));
+    }
+
+    @Override
+    public PinVersions read(Cid cid) {
+        return PinVersions.of(cid, pins.get().get(cid).orElse(null));
+    }
+
+    @Override
+    public CompletionStage<Boolean> write(PinWrite write) {
+        return asWriter(running -> codec.call(form -> running.write(ConditionalCommand.of(write, form))));
+    }
+
+    @Override
+    public boolean isCaughtUp() {
+        RaftNode running = node;
+        return !closed && running != null && running.isCaughtUp();
     }
 
     @Override
@@ -274,7 +295,7 @@ public final class RaftConsensus extends StoredRecords
         return config != null && config.settings().followerMode();
     }
 
-    private CompletionStage<Void> write(Function<RaftNode, CompletionStage<Void>> task) {
+    private <T> CompletionStage<T> asWriter(Function<RaftNode, CompletionStage<T>> task) {
         if (isFollower()) {
             return CompletableFuture.failedFuture(new ClusterException(
                     ErrorCode.FORBIDDEN,
@@ -283,7 +304,7 @@ public final class RaftConsensus extends StoredRecords
         return withNode(task);
     }
 
-    private CompletionStage<Void> withNode(Function<RaftNode, CompletionStage<Void>> task) {
+    private <T> CompletionStage<T> withNode(Function<RaftNode, CompletionStage<T>> task) {
         RaftNode running = node;
         return running == null || closed ? CompletableFuture.failedFuture(RaftNode.notRunning()) : task.apply(running);
     }

@@ -35,7 +35,9 @@ import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.engine.RatisEngine;
+import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.DataFolder;
+import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.membership.MemberManager;
@@ -48,7 +50,10 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.consensus.raft.writes.ConditionalResponse;
+import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
+import org.pinion.consensus.raft.writes.LeaderPinWrites;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -88,6 +93,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final LeaderForwarder forwarder;
     private final GroupCommit writes;
     private final GroupCommit recordWrites;
+    private final GroupCommit conditionalWrites;
+    private final LeaderPinWrites leaderWrites;
     private final RecordGate recordGate;
     private final MemberManager members;
     private final RaftReadiness readiness;
@@ -144,6 +151,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         forwarder = new LeaderForwarder(transport, engine);
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
+        leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
+        ConditionalSender sender = new ConditionalSender(self, this, this::checkAsLeader, transport, forwarder, storage);
+        conditionalWrites = new GroupCommit(lane, sender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, lane, settings);
         transport.serve(this::handle);
@@ -171,11 +181,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                 long number = request.getLong();
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
-                // A malformed entry must never enter the log.
+                // A malformed entry must never enter the log. LeaderPinWrites decodes those with pins.
                 if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
                     RecordCommand.decode(ByteBuffer.wrap(entry));
-                } else {
-                    PinCommand.decode(ByteBuffer.wrap(entry));
                 }
                 yield commitAsLeader(client, number, entry).thenApply(index -> {
                     rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
@@ -183,6 +191,11 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
             }
+            case CONDITIONAL_WRITE ->
+                checkAsLeader(ConditionalCommand.decode(ByteBuffer.wrap(content))).thenApply(response -> {
+                    rpc.notifyCommit(sender);
+                    return response.encode();
+                });
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
@@ -201,8 +214,16 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             } catch (ClusterException refused) {
                 return CompletableFuture.failedFuture(refused);
             }
+            return engine.commit(client, number, entry);
         }
-        return engine.commit(client, number, entry);
+        return leaderWrites.commit(client, number, entry);
+    }
+
+    private CompletionStage<ConditionalResponse> checkAsLeader(List<ConditionalCommand> group) {
+        return leaderWrites.commit(group).thenApply(response -> {
+            scheduleCommitNotice();
+            return response;
+        });
     }
 
     /**
@@ -248,6 +269,11 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return writes.submit(change);
     }
 
+    /** Submits a conditional change, and completes with its outcome. */
+    CompletionStage<Boolean> write(ConditionalCommand change) {
+        return conditionalWrites.submit(change).thenApply(done -> change.accepted().get());
+    }
+
     /** Submits a change of a record. */
     CompletionStage<Void> write(RecordCommand change) {
         return recordWrites.submit(change);
@@ -271,7 +297,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     }
 
     @Override
-    public CompletionStage<Long> commit(PeerId leader, UUID client, long number, byte[] entry, Duration timeout) {
+    public CompletionStage<Long> commit(PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
+        byte[] entry = LogCommand.encode(changes);
         return leader.equals(self)
                 ? commitAsLeader(client, number, entry).thenApply(index -> {
                     scheduleCommitNotice();
@@ -297,6 +324,10 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return readiness.ready();
     }
 
+    boolean isCaughtUp() {
+        return isAlive() && readiness.isReady() && leader() != null;
+    }
+
     /** Returns true while the engine works. */
     boolean isAlive() {
         return engine.isAlive() && !logFailed;
@@ -313,12 +344,14 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     void close() {
         writes.stopAccepting();
         recordWrites.stopAccepting();
+        conditionalWrites.stopAccepting();
         drainWrites();
         members.stepDown();
         readiness.close();
         lane.close(Duration.ofSeconds(2));
         writes.failAll();
         recordWrites.failAll();
+        conditionalWrites.failAll();
         members.close();
         transport.stopServing(); // Before closing the engine, which would log every request during shutdown.
         stopEngine();
@@ -360,7 +393,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
 
     private void completeWhenIdle(CompletableFuture<Void> idle) {
         lane.executeAlways(() -> {
-            if (writes.isIdle() && recordWrites.isIdle()) {
+            if (writes.isIdle() && recordWrites.isIdle() && conditionalWrites.isIdle()) {
                 idle.complete(null);
             } else if (!idle.isDone()) {
                 lane.schedule(Duration.ofMillis(5), () -> completeWhenIdle(idle));

@@ -195,6 +195,17 @@ final class TestPeer implements AutoCloseable {
         host.unhandle("/pinion/raft-records/1.0.0");
     }
 
+    /** Returns once the other peer takes this one for a release without conditional writes. */
+    void hideConditionSupportFrom(TestPeer other) {
+        String protocol = "/pinion/raft-conditions/1.0.0";
+        host.unhandle(protocol);
+        Await.until(
+                "the other peer knows",
+                TestPins.PATIENCE,
+                () -> other.host.peerstore().protocols(id()).contains(protocol) ? "not yet" : "",
+                () -> "");
+    }
+
     PinState pins() {
         return pins;
     }

@@ -81,6 +81,7 @@ public final class RatisEngine implements AutoCloseable {
 
     private final PinStateMachine machine;
     private final ClientId client = ClientId.randomId();
+    private final UUID writer = UUID.randomUUID();
     private final AtomicLong calls = new AtomicLong();
 
     private RatisEngine(RaftPeerId self, RaftServer server, PinStateMachine machine, RaftSettings settings)
@@ -181,6 +182,27 @@ public final class RatisEngine implements AutoCloseable {
         return division.getInfo().isLeaderReady();
     }
 
+    /** Throws {@code UNAVAILABLE} unless this peer leads in {@code term} and has applied all earlier terms. */
+    public void requireLeader(long term) {
+        if (!isLeader() || term() != term || machine.getLastAppliedTermIndex().getTerm() != term) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, self + " is not the leader, or is not ready yet");
+        }
+    }
+
+    public long term() {
+        return division.getInfo().getCurrentTerm();
+    }
+
+    /** Returns the index of the last entry. Ratis appends an entry before {@link #commit} returns, or never. */
+    public long lastIndex() {
+        RaftLog log = division.getRaftLog();
+        return Math.max(log.getNextIndex() - 1, log.getSnapshotIndex());
+    }
+
+    public long appliedIndex() {
+        return machine.getLastAppliedTermIndex().getIndex();
+    }
+
     /** Returns this peer's commit index. */
     long commitIndex() {
         return division.getRaftLog().getLastCommittedIndex();
@@ -207,7 +229,7 @@ public final class RatisEngine implements AutoCloseable {
         return new MemberStatus(
                 info.getCurrentTerm(),
                 leader == null ? "" : leader.toString(),
-                Math.max(log.getNextIndex() - 1, log.getSnapshotIndex()),
+                lastIndex(),
                 commitIndex(),
                 info.getLastAppliedIndex(),
                 log.getSnapshotIndex(),
@@ -256,6 +278,15 @@ public final class RatisEngine implements AutoCloseable {
                         .setType(RaftClientRequest.writeRequestType())
                         .build()))
                 .thenApply(RaftClientReply::getLogIndex);
+    }
+
+    /** Commits an entry with a fresh call ID, which bypasses the retry cache. Throws as {@link #requireLeader} does. */
+    public CompletableFuture<Long> commitInTerm(long term, byte[] entry) {
+        // Ratis changes roles under this monitor, so this peer cannot be re-elected between the check and the append.
+        synchronized (division) {
+            requireLeader(term);
+            return commit(writer, calls.incrementAndGet(), entry);
+        }
     }
 
     /** Changes the configuration to these members. Leader only. */

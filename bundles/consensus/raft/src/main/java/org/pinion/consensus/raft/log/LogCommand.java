@@ -17,7 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 
 /** One change in a log entry. An entry begins with a version byte, which also says what kind of changes it holds. */
-public sealed interface LogCommand permits PinCommand, RecordCommand {
+public sealed interface LogCommand permits PinCommand, RecordCommand, ConditionalCommand {
     /** The first byte of an entry with changes of this kind. */
     int entryVersion();
 

@@ -91,18 +91,22 @@ public record PinCommand(Cid cid, byte @Nullable [] value) implements LogCommand
         }
         List<PinCommand> changes = new ArrayList<>();
         while (entry.hasRemaining()) {
-            int kind = entry.get();
-            Cid cid = Cid.read(entry);
-            switch (kind) {
-                case PIN -> changes.add(new PinCommand(cid, read(entry)));
-                case UNPIN -> changes.add(new PinCommand(cid, null));
-                default -> throw new IllegalArgumentException("change of unknown kind " + kind);
-            }
+            changes.add(readChange(entry));
         }
         return changes;
     }
 
-    private static byte[] read(ByteBuffer entry) {
+    static PinCommand readChange(ByteBuffer entry) {
+        int kind = entry.get();
+        Cid cid = Cid.read(entry);
+        return switch (kind) {
+            case PIN -> new PinCommand(cid, read(entry));
+            case UNPIN -> new PinCommand(cid, null);
+            default -> throw new IllegalArgumentException("change of unknown kind " + kind);
+        };
+    }
+
+    static byte[] read(ByteBuffer entry) {
         byte[] bytes = new byte[Varint.readInt(entry, entry.remaining())];
         entry.get(bytes);
         return bytes;

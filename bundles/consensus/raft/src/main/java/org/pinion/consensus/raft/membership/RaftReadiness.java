@@ -52,6 +52,10 @@ public final class RaftReadiness {
         return ready.minimalCompletionStage();
     }
 
+    public boolean isReady() {
+        return ready.isDone() && !ready.isCompletedExceptionally();
+    }
+
     /** Checks the conditions, and reschedules itself until they hold. */
     public void check() {
         PeerId leader = engine.leader();

@@ -40,6 +40,9 @@ public final class RaftTransport implements AutoCloseable {
     /** Only advertised, never used: it says that this peer can apply log entries and snapshots with cluster records. */
     private static final String RECORDS_PROTOCOL = "/pinion/raft-records/1.0.0";
 
+    /** Only advertised: it says that this peer serves {@link RequestType#CONDITIONAL_WRITE}. */
+    private static final String CONDITIONS_PROTOCOL = "/pinion/raft-conditions/1.0.0";
+
     private static final int THREADS = 16;
     private static final int MAX_QUEUED = 1024;
 
@@ -61,14 +64,24 @@ public final class RaftTransport implements AutoCloseable {
         handler = knowing;
         // First, and removed last, so that no peer sees this one as an earlier release.
         host.handle(RECORDS_PROTOCOL, Stream::close);
+        host.handle(CONDITIONS_PROTOCOL, Stream::close);
         host.handle(RaftFrame.PROTOCOL, this::accept);
     }
 
     /** Whether a peer supports cluster records; empty unless it is connected and runs Raft. */
     public Optional<Boolean> supportsRecords(PeerId peer) {
+        return supports(peer, RECORDS_PROTOCOL);
+    }
+
+    /** Whether a peer supports conditional writes; empty unless it is connected and runs Raft. */
+    public Optional<Boolean> supportsConditions(PeerId peer) {
+        return supports(peer, CONDITIONS_PROTOCOL);
+    }
+
+    private Optional<Boolean> supports(PeerId peer, String protocol) {
         Set<String> protocols = host.peerstore().protocols(peer);
         return protocols.contains(RaftFrame.PROTOCOL)
-                ? Optional.of(protocols.contains(RECORDS_PROTOCOL))
+                ? Optional.of(protocols.contains(protocol))
                 : Optional.empty();
     }
 
@@ -127,6 +140,7 @@ public final class RaftTransport implements AutoCloseable {
         protect(List.of());
         host.unhandle(RaftFrame.PROTOCOL);
         host.unhandle(RECORDS_PROTOCOL);
+        host.unhandle(CONDITIONS_PROTOCOL);
         // Otherwise peers would keep using these streams and never reach an engine that is started later.
         inbound.forEach(stream -> stream.reset(Stream.RESET_NONE));
         channels.values().forEach(PeerChannel::close);

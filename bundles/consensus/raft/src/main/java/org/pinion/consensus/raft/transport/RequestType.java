@@ -32,7 +32,9 @@ public enum RequestType {
     /** A peer asks the leader to remove a member. */
     REMOVE_PEER(7),
     /** A request for a peer's view of the cluster. */
-    STATUS(8);
+    STATUS(8),
+    /** A follower forwards changes of the pin set with their conditions. */
+    CONDITIONAL_WRITE(9);
 
     private static final RequestType[] ALL = values();
 

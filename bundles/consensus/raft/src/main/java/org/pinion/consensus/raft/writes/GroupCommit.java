@@ -80,8 +80,8 @@ public final class GroupCommit {
         @Nullable
         PeerId leader();
 
-        /** Has the leader commit an entry, and returns its index. */
-        CompletionStage<Long> commit(PeerId leader, UUID client, long number, byte[] entry, Duration timeout);
+        /** Has the leader commit the changes as one entry, and returns its index. */
+        CompletionStage<Long> commit(PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout);
 
         /** Completes when the entry has been applied to this peer's pin set. */
         CompletableFuture<Void> applied(long index);
@@ -90,9 +90,9 @@ public final class GroupCommit {
     private record Waiting(LogCommand change, CompletableFuture<Void> done, long since) {}
 
     private record Group(
-            long number, byte[] entry, List<CompletableFuture<Void>> done, long start, long deadline, int retries) {
+            long number, List<LogCommand> changes, List<CompletableFuture<Void>> done, long start, long deadline, int retries) {
         Group again() {
-            return new Group(number, entry, done, start, deadline, retries + 1);
+            return new Group(number, changes, done, start, deadline, retries + 1);
         }
     }
 
@@ -206,7 +206,7 @@ public final class GroupCommit {
                 ? null
                 : new Group(
                         ++lastNumber,
-                        LogCommand.encode(changes),
+                        changes,
                         done,
                         nanos.getAsLong(),
                         oldest + settings.waitForLeaderTimeout().toNanos(),
@@ -230,7 +230,7 @@ public final class GroupCommit {
             }
             return;
         }
-        peer.commit(leader, client, group.number, group.entry, settings.networkTimeout())
+        peer.commit(leader, client, group.number, group.changes, settings.networkTimeout())
                 .whenComplete((index, failure) -> {
                     if (failure == null) {
                         runInline(() -> committed(group, index));

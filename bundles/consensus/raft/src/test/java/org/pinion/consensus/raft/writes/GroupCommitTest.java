@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.pinion.config.TestSection;
 import org.pinion.consensus.common.Answers;
+import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.ipld.multiformats.Cid;
@@ -66,11 +67,11 @@ class GroupCommitTest {
         }
 
         @Override
-        public CompletionStage<Long> commit(PeerId to, UUID client, long number, byte[] entry, Duration atMost) {
+        public CompletionStage<Long> commit(PeerId to, UUID client, long number, List<? extends LogCommand> changes, Duration atMost) {
             assertThat(underWay.isDone() || groups.isEmpty())
                     .as("one group at a time")
                     .isTrue();
-            groups.add(PinCommand.decode(ByteBuffer.wrap(entry)).size());
+            groups.add(changes.size());
             underWay = new CompletableFuture<>();
             return underWay;
         }

@@ -1,0 +1,105 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.writes;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.pinion.consensus.raft.engine.RatisEngine;
+import org.pinion.consensus.raft.log.ConditionalCommand;
+import org.pinion.consensus.raft.log.LogCommand;
+import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.ipld.multiformats.Cid;
+
+/**
+ * Appends all changes of the pin set at the leader, and checks the conditional ones. The lock keeps other changes from
+ * entering the log between a check and its entry. Thread-safe; methods block on the disk.
+ */
+public final class LeaderPinWrites {
+    private final RatisEngine engine;
+    private final PinStorage storage;
+    private final Duration timeout;
+
+    /**
+     * The CIDs that may have an unapplied entry, with an upper bound of its index, in log order. Responses play no part
+     * in this, because the entry of a failed request may still be committed.
+     */
+    private final Map<Cid, Long> inFlight = new LinkedHashMap<>();
+
+    private long term;
+
+    public LeaderPinWrites(RatisEngine engine, PinStorage storage, Duration timeout) {
+        this.engine = engine;
+        this.storage = storage;
+        this.timeout = timeout;
+    }
+
+    /** Commits an unconditional entry, as {@link RatisEngine#commit} does. Throws if it is malformed. */
+    public synchronized CompletableFuture<Long> commit(UUID client, long number, byte[] entry) {
+        List<PinCommand> changes = PinCommand.decode(ByteBuffer.wrap(entry));
+        CompletableFuture<Long> committed = engine.commit(client, number, entry);
+        track(changes);
+        return committed;
+    }
+
+    /** Commits the changes whose conditions hold. Throws {@code UNAVAILABLE} unless this peer is a ready leader. */
+    public synchronized CompletableFuture<ConditionalResponse> commit(List<ConditionalCommand> group) {
+        forgetSettled();
+        engine.requireLeader(term);
+        BitSet accepted = ConditionalCommand.check(group, storage, inFlight.keySet());
+        if (accepted.isEmpty()) {
+            // The response waits for the conflicting entries, so that the sender can be notified of their commit.
+            long last = engine.lastIndex();
+            ConditionalResponse rejected = new ConditionalResponse(last, accepted);
+            return engine.applied(last)
+                    .thenApply(done -> rejected)
+                    .completeOnTimeout(rejected, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        List<PinCommand> changes = ConditionalCommand.changes(group, accepted);
+        CompletableFuture<Long> committed = engine.commitInTerm(term, LogCommand.encode(changes));
+        track(changes);
+        return committed.thenApply(index -> new ConditionalResponse(index, accepted));
+    }
+
+    private void track(List<PinCommand> changes) {
+        forgetSettled();
+        Long last = engine.lastIndex();
+        for (PinCommand change : changes) {
+            inFlight.remove(change.cid());
+            inFlight.put(change.cid(), last);
+        }
+    }
+
+    private void forgetSettled() {
+        long current = engine.term();
+        if (current != term) {
+            // Before a leader is ready, every entry of an earlier term has been applied or discarded.
+            inFlight.clear();
+            term = current;
+        }
+        long applied = engine.appliedIndex();
+        Iterator<Long> indexes = inFlight.values().iterator();
+        while (indexes.hasNext() && indexes.next() <= applied) {
+            indexes.remove();
+        }
+    }
+}
