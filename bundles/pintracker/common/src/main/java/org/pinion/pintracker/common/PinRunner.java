@@ -92,6 +92,16 @@ final class PinRunner {
         return outcome;
     }
 
+    /** Cancels the running recursive fetch of a pin that has become direct. */
+    void cancelRecursiveFetch(Pin pin) {
+        TrackerOperation operation = pin.maxDepth() == 0 ? operations.get(pin.cid()) : null;
+        if (operation != null && operation.isRecursive()) {
+            // The node may complete the pin before the cancellation arrives.
+            dependencies.rows.put(pin.cid(), TrackRow.lost(clock.millis()).withRecursive(true));
+            operations.cancel(pin.cid());
+        }
+    }
+
     /** Queues a pin that was deferred, has failed or is lost; returns whether it is queued now. */
     boolean queueAgain(Pin pin, @Nullable TrackRow row, boolean requested) {
         if (row == null && operations.defersUser(pin)) {
@@ -108,7 +118,8 @@ final class PinRunner {
     /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
     private void defer(Pin pin, @Nullable TrackRow row) {
         Cid cid = pin.cid();
-        if (row == null) {
+        // Only its row permits a downgrade, so that row stays for the periodic recovery.
+        if (row == null || row.needsDowngradeTo(pin)) {
             results.report(cid, TrackerStatus.PIN_QUEUED, 0);
         } else {
             results.forget(cid, TrackerStatus.PIN_QUEUED);
@@ -138,7 +149,7 @@ final class PinRunner {
         }
         if (failure == null) {
             figures.succeeded();
-            results.put(cid, TrackRow.pinned(clock.millis()));
+            results.put(cid, TrackRow.pinned(pin, clock.millis()));
         } else {
             figures.failed();
             String text = PinErrors.text(failure);

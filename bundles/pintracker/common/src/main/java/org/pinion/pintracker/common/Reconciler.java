@@ -161,11 +161,11 @@ final class Reconciler {
         }
         if (assignment.isElsewhere(pin)) {
             boolean adopt = row == null && isHeld(held);
-            return adopt ? new Correction(tracked.cid(), null, TrackRow.pinned(nowMillis)) : null;
+            return adopt ? new Correction(tracked.cid(), null, TrackRow.pinned(pin, nowMillis)) : null;
         }
         if (held.isPinned(pin.maxDepth())) {
-            boolean right = row != null && row.phase() == TrackRow.Phase.PINNED;
-            return right ? null : new Correction(tracked.cid(), row, TrackRow.pinned(nowMillis));
+            boolean right = row != null && row.phase() == TrackRow.Phase.PINNED && row.recursive() == (pin.maxDepth() != 0);
+            return right ? null : new Correction(tracked.cid(), row, TrackRow.pinned(pin, nowMillis));
         }
         // a CID without a row was never pinned here and still has to be queued
         boolean lost = row != null && row.phase() == TrackRow.Phase.PINNED;

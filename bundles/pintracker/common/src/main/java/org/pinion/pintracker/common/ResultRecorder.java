@@ -42,7 +42,7 @@ final class ResultRecorder {
 
     /** Records the result of an operation. */
     void put(Cid cid, TrackRow row) {
-        write(cid, () -> rows.put(cid, row));
+        write(cid, () -> rows.put(cid, row.phase() == TrackRow.Phase.PINNED ? row : row.after(rows.get(cid))));
         listener.statusChanged(cid, TrackRules.status(row.phase()), row.error(), row.attempts());
     }
 

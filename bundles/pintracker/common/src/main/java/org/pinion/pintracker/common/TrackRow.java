@@ -15,23 +15,31 @@ package org.pinion.pintracker.common;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.Pin;
 
 /**
  * The tracker's record of a CID between operations. A CID in the pin set without a row has not been processed yet; a
  * row whose CID is not in the pin set still has to be unpinned.
  *
  * <pre>
- * | version 1 | phase | flags: 1 = priority | 4 bytes attempts | 8 bytes since, ms since 1970 | error, UTF-8 |
+ * | version 1 | phase | flags | 4 bytes attempts | 8 bytes since, ms since 1970 | error, UTF-8 |
  * </pre>
+ *
+ * <p>Flag 1 is the priority. Flag 2 inverts the default of {@code recursive}, which is true only in the phase {@code PINNED},
+ * so that the rows of earlier releases need no migration.
  *
  * @param phase the result of the last operation
  * @param attempts the number of attempts
  * @param priority whether it was a priority pin
  * @param sinceMillis when the operation ended, in milliseconds since the epoch
  * @param error the reason of a failure; otherwise empty
+ * @param recursive whether the tracker has held a recursive pin of the CID and has not replaced it by a direct one
  */
-public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMillis, String error) {
+public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMillis, String error, boolean recursive) {
     private static final byte VERSION = 1;
+    private static final int PRIORITY = 1;
+    private static final int INVERTED = 2;
     private static final int HEAD_BYTES = 15;
     private static final int MAX_ERROR_CHARS = 1024;
 
@@ -72,7 +80,32 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
         error = error.length() > MAX_ERROR_CHARS ? error.substring(0, MAX_ERROR_CHARS) : error;
     }
 
-    /** Returns the row of a pin that the IPFS node has. */
+    /** Creates a row with the default of {@code recursive}. */
+    public TrackRow(Phase phase, int attempts, boolean priority, long sinceMillis, String error) {
+        this(phase, attempts, priority, sinceMillis, error, phase == Phase.PINNED);
+    }
+
+    /** Returns this row with another value of {@code recursive}. */
+    public TrackRow withRecursive(boolean held) {
+        return new TrackRow(phase, attempts, priority, sinceMillis, error, held);
+    }
+
+    /** Returns this row of a failure or loss as the successor of another, whose recursive pin may still be on the node. */
+    TrackRow after(@Nullable TrackRow previous) {
+        return withRecursive(previous != null && previous.recursive);
+    }
+
+    /** Whether the tracker still has to replace its recursive pin by this direct one. */
+    boolean needsDowngradeTo(Pin pin) {
+        return recursive && pin.maxDepth() == 0;
+    }
+
+    /** Returns the row of a pin that the IPFS node has in the pin's mode. */
+    static TrackRow pinned(Pin pin, long sinceMillis) {
+        return pinned(sinceMillis).withRecursive(pin.maxDepth() != 0);
+    }
+
+    /** Returns the row of a recursive pin that the IPFS node has. */
     public static TrackRow pinned(long sinceMillis) {
         return new TrackRow(Phase.PINNED, 0, false, sinceMillis, "");
     }
@@ -88,7 +121,7 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
         return ByteBuffer.allocate(HEAD_BYTES + text.length)
                 .put(VERSION)
                 .put((byte) phase.number)
-                .put((byte) (priority ? 1 : 0))
+                .put((byte) ((priority ? PRIORITY : 0) | (recursive == (phase == Phase.PINNED) ? 0 : INVERTED)))
                 .putInt(attempts)
                 .putLong(sinceMillis)
                 .put(text)
@@ -112,14 +145,15 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
         Phase phase = Phase.of(in.get());
-        boolean priority = in.get() == 1;
+        int flags = in.get();
         int attempts = in.getInt();
         long since = in.getLong();
         return new TrackRow(
                 phase,
                 attempts,
-                priority,
+                (flags & PRIORITY) != 0,
                 since,
-                new String(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES, StandardCharsets.UTF_8));
+                new String(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES, StandardCharsets.UTF_8),
+                (phase == Phase.PINNED) == ((flags & INVERTED) == 0));
     }
 }

@@ -79,6 +79,7 @@ final class TrackerEngine {
     private final RetryScheduler retries;
     private final Retention retention;
     private final UnpinGate gate;
+    private final NodePinWriter nodePins;
     private final CopyReleases releases;
     private final QueueRefill refill;
     private volatile TrackerSettings settings;
@@ -155,6 +156,7 @@ final class TrackerEngine {
                 intake::processed,
                 this::release));
         gate = new UnpinGate(log, lane, dependencies.parts, workLeft);
+        nodePins = new NodePinWriter(lane, rows);
         releases = new CopyReleases(operations, rows, this::unpinIfDue);
         unpinning = new Unpinner(new Unpinner.Dependencies(
                 clock,
@@ -315,6 +317,7 @@ final class TrackerEngine {
             unpinning.allocatedElsewhere(pin);
         } else {
             unpinning.interrupting(pin.cid());
+            runner.cancelRecursiveFetch(pin);
             runner.queue(pin, rows.get(pin.cid()), true);
         }
     }
@@ -444,7 +447,8 @@ final class TrackerEngine {
 
     private void pin(IpfsConnector node, TrackerOperation operation, Pin pin) {
         runner.begun();
-        run(operation, () -> gate.pin(node, pin), failure -> {
+        operation.recursive(pin.maxDepth() != 0);
+        run(operation, () -> nodePins.pin(node, pin), failure -> {
             pinning.ended(operation);
             PinState pins = runner.ended(operation, pin, failure) ? state.now() : null;
             Pin now = pins == null ? null : pins.get(pin.cid()).orElse(null);

@@ -132,7 +132,7 @@ final class Unpinner {
         boolean interrupted = operations.cancel(cid);
         // An interrupted operation may have left a pin on the node; a failed pin is no longer this peer's error.
         if (row == null ? interrupted : row.phase() == TrackRow.Phase.PIN_ERROR) {
-            row = TrackRow.lost(dependencies.clock.millis());
+            row = TrackRow.lost(dependencies.clock.millis()).after(row);
             rows.put(cid, row);
         }
         if (row == null || dependencies.retention.retain(cid)) {
@@ -145,7 +145,7 @@ final class Unpinner {
     void interrupting(Cid cid) {
         TrackerOperation operation = operations.get(cid);
         if (operation != null && operation.kind() != TrackerOperation.Kind.PIN && operation.isRunning()) {
-            rows.put(cid, TrackRow.lost(dependencies.clock.millis()));
+            rows.put(cid, TrackRow.lost(dependencies.clock.millis()).after(rows.get(cid)));
         }
     }
 

@@ -34,6 +34,9 @@ final class MemoryRows implements TrackRows {
 
     private static final String REASON_AWAY = "the reason cannot be read because the datastore is unavailable";
 
+    /** Added to the phase in the table for a row that is {@link TrackRow#recursive}. */
+    private static final int RECURSIVE = Phase.values().length;
+
     private final StoredRows stored;
     private volatile CidTable table = new CidTable();
     private volatile boolean loaded;
@@ -109,7 +112,7 @@ final class MemoryRows implements TrackRows {
 
     @Override
     public long count(Phase phase) {
-        return table.count((byte) phase.ordinal());
+        return table.count((byte) phase.ordinal()) + table.count((byte) (phase.ordinal() + RECURSIVE));
     }
 
     /** The marks are in the datastore, so that memory holds each CID only once. */
@@ -119,12 +122,13 @@ final class MemoryRows implements TrackRows {
     }
 
     private TrackRow row(Cid cid, CidTable.Entry entry) {
-        Phase phase = Phase.values()[entry.phase()];
-        return switch (phase) {
+        Phase phase = Phase.values()[entry.phase() % RECURSIVE];
+        TrackRow row = switch (phase) {
             case PINNED -> TrackRow.pinned(entry.sinceMillis());
             case LOST -> TrackRow.lost(entry.sinceMillis());
             case PIN_ERROR, UNPIN_ERROR -> failed(cid, phase, entry.sinceMillis());
         };
+        return row.withRecursive(entry.phase() >= RECURSIVE);
     }
 
     private TrackRow failed(Cid cid, Phase phase, long sinceMillis) {
@@ -138,6 +142,6 @@ final class MemoryRows implements TrackRows {
     }
 
     private static byte phase(TrackRow row) {
-        return (byte) row.phase().ordinal();
+        return (byte) (row.phase().ordinal() + (row.recursive() ? RECURSIVE : 0));
     }
 }

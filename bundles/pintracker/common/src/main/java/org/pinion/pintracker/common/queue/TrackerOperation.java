@@ -27,6 +27,7 @@ public final class TrackerOperation {
     private volatile int attempts;
     private volatile long sinceMillis;
     private int turns;
+    private boolean recursive;
     private @Nullable CompletableFuture<Void> work;
     private @Nullable OperationQueue queue;
     private long number;
@@ -72,6 +73,15 @@ public final class TrackerOperation {
 
     public boolean isRunning() {
         return running;
+    }
+
+    /** Whether the operation has started to pin more than the root block. Only for the tracker's lane. */
+    public boolean isRecursive() {
+        return recursive;
+    }
+
+    public void recursive(boolean started) {
+        recursive = started;
     }
 
     public int attempts() {

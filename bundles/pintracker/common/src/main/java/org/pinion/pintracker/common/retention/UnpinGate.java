@@ -13,18 +13,11 @@
  */
 package org.pinion.pintracker.common.retention;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
-import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.UnpinRetention;
@@ -76,47 +69,6 @@ public final class UnpinGate {
             postponed = true;
         }
         return expected;
-    }
-
-    /**
-     * Pins a CID. A recursive pin that the node keeps from before an unpin is removed first if the new pin is direct, because
-     * the node would refuse that. Cancelling the result cancels the work.
-     */
-    public CompletableFuture<Void> pin(IpfsConnector node, Pin pin) {
-        UnpinRetention service = pin.maxDepth() == 0 && pin.type() == PinType.DATA ? retention.now() : null;
-        if (service == null || !service.retains(pin.cid())) {
-            return node.pin(pin);
-        }
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        node.pinStatus(Pin.of(pin.cid(), PinOptions.NONE))
-                .thenCompose(held -> held == IpfsPinStatus.RECURSIVE
-                        ? unlessCancelled(result, () -> node.unpin(pin.cid()))
-                        : CompletableFuture.completedFuture(null))
-                .thenCompose(unpinned -> unlessCancelled(result, () -> node.pin(pin)))
-                .whenComplete((pinned, failure) -> {
-                    if (failure == null) {
-                        result.complete(null);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        return result;
-    }
-
-    /** Starts a step in the lane, where operations are cancelled, so that it cannot overtake the operation that follows. */
-    private CompletableFuture<Void> unlessCancelled(
-            CompletableFuture<Void> result, Supplier<CompletableFuture<Void>> step) {
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            if (result.isDone()) {
-                                return result;
-                            }
-                            CompletableFuture<Void> running = step.get();
-                            result.whenComplete((done, failure) -> running.cancel(true));
-                            return running;
-                        },
-                        lane::executeAlways)
-                .thenCompose(running -> running);
     }
 
     private void serviceChanged() {
