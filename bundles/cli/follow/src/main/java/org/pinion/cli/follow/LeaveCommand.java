@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.Providers;
+import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.flow.Cursor;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
@@ -53,7 +55,7 @@ final class LeaveCommand implements Callable<Integer> {
         parent.surroundings
                 .out()
                 .println("Cluster \"" + cluster.name() + "\" is not followed any more"
-                        + (unpinned.isEmpty() ? "." : "; " + unpinned + " pins were taken from the IPFS node."));
+                        + (unpinned.isEmpty() ? "." : "; " + unpinned));
         return 0;
     }
 
@@ -69,14 +71,25 @@ final class LeaveCommand implements Callable<Integer> {
             throw new CommandFailed(doing + ": no IPFS node answers at " + node.address()
                     + ": start it, so that it lets go of the cluster's pins");
         }
-        AtomicLong unpinned = new AtomicLong();
-        StoredPins.forEach(parent, doing, (cid, name) -> {
-            if (node.unpin(cid) && unpinned.incrementAndGet() % TOLD_EVERY == 0) {
-                parent.surroundings.out().println(unpinned + " unpinned...");
-                parent.surroundings.out().flush();
+        StringBuilder result = new StringBuilder();
+        StoppedPeer.open(parent.surroundings, FollowCommand.NAME, cluster.folder(), FollowedCluster.STORED, doing,
+                (files, store) -> result.append(unpin(node, new TrackedPins(store))));
+        return result.toString();
+    }
+
+    private String unpin(IpfsNode node, TrackedPins pins) throws IOException {
+        long unpinned = 0;
+        try (Cursor<Cid> made = pins.made()) {
+            for (Cid cid = made.next(); cid != null; cid = made.next()) {
+                if (node.unpin(cid.toString()) && ++unpinned % TOLD_EVERY == 0) {
+                    parent.surroundings.out().println(unpinned + " unpinned...");
+                    parent.surroundings.out().flush();
+                }
             }
-        });
-        return unpinned.toString();
+        }
+        long kept = pins.countEarlier();
+        return unpinned + " pins were taken from the IPFS node."
+                + (kept == 0 ? "" : " Kept " + kept + " that the node had pinned before.");
     }
 
     private static void delete(Path folder) throws IOException {

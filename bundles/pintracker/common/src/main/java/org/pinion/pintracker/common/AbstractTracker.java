@@ -149,6 +149,7 @@ public abstract class AbstractTracker
                 kind.settings,
                 new TrackerEngine.Dependencies(
                         kind.name,
+                        Boolean.parseBoolean(context.getProperty("pinion.follow")),
                         rows,
                         self.assignment(),
                         state,

@@ -14,10 +14,15 @@
 package org.pinion.pintracker.common;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** Changes the pins of the IPFS node without harming those of its own user. Runs in the tracker's lane. */
 final class NodePinWriter {
@@ -25,18 +30,64 @@ final class NodePinWriter {
     private final Lane lane;
     private final TrackRows rows;
 
-    NodePinWriter(Lane lane, TrackRows rows) {
+    /** Null unless this peer is a volunteer's follower. */
+    private final @Nullable FollowerPins follower;
+
+    NodePinWriter(Lane lane, TrackRows rows, @Nullable FollowerPins follower) {
         this.lane = lane;
         this.rows = rows;
+        this.follower = follower;
+    }
+
+    /** Whether the node's pin of a CID, if it has one, belongs to the volunteer who runs this follower. */
+    boolean isVolunteers(Cid cid) {
+        return follower != null && !follower.contains(cid);
+    }
+
+    /** Unpins a CID, unless the pin is the volunteer's. Cancelling the result cancels the work. */
+    CompletableFuture<Void> unpin(IpfsConnector node, Cid cid) {
+        FollowerPins made = follower;
+        if (made == null) {
+            return node.unpin(cid);
+        }
+        if (!made.contains(cid)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        OperationSteps steps = new OperationSteps(lane);
+        return steps.endingWith(steps.run(() -> node.unpin(cid)).thenCompose(unpinned -> steps.run(() -> {
+            made.remove(cid);
+            return CompletableFuture.completedFuture(null);
+        })));
     }
 
     /** Pins a CID. Cancelling the result cancels the work. */
     CompletableFuture<Void> pin(IpfsConnector node, Pin pin) {
+        FollowerPins made = follower;
+        if (made == null || made.contains(pin.cid())) {
+            return pinInItsMode(node, pin);
+        }
+        OperationSteps steps = new OperationSteps(lane);
+        return steps.endingWith(lacks(node, pin.cid(), PinMode.RECURSIVE)
+                .thenCombine(lacks(node, pin.cid(), PinMode.DIRECT), Boolean::logicalAnd)
+                .thenCompose(isNew -> steps.run(() -> {
+                    if (isNew) {
+                        made.add(pin.cid());
+                    }
+                    return pinInItsMode(node, pin);
+                })));
+    }
+
+    private static CompletableFuture<Boolean> lacks(IpfsConnector node, Cid cid, PinMode mode) {
+        return node.pinStatus(Pin.of(cid, PinOptions.builder().mode(mode).build()))
+                .thenApply(held -> held == IpfsPinStatus.UNPINNED || held == IpfsPinStatus.INDIRECT);
+    }
+
+    private CompletableFuture<Void> pinInItsMode(IpfsConnector node, Pin pin) {
         if (pin.maxDepth() != 0 || pin.type() != PinType.DATA) {
             return node.pin(pin);
         }
         TrackRow row = rows.get(pin.cid());
         DirectPin direct = new DirectPin(lane, node, pin);
-        return row != null && row.recursive() ? direct.replacingRecursive() : direct.keepingRecursive();
+        return row != null && row.recursive() && !isVolunteers(pin.cid()) ? direct.replacingRecursive() : direct.keepingRecursive();
     }
 }

@@ -92,6 +92,7 @@ final class TrackerEngine {
      * The collaborators of the engine.
      *
      * @param name the tracker's name in threads and logs, for example {@code pintracker.map}
+     * @param follower whether {@code ipfs-cluster-follow} runs this peer
      * @param rows the tracker's rows
      * @param assignment decides which pins this peer must hold
      * @param state the pin set
@@ -104,6 +105,7 @@ final class TrackerEngine {
      */
     record Dependencies(
             String name,
+            boolean follower,
             TrackRows rows,
             PinAssignment assignment,
             Part<PinState> state,
@@ -156,7 +158,7 @@ final class TrackerEngine {
                 intake::processed,
                 this::release));
         gate = new UnpinGate(log, lane, dependencies.parts, workLeft);
-        nodePins = new NodePinWriter(lane, rows);
+        nodePins = new NodePinWriter(lane, rows, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
         releases = new CopyReleases(operations, rows, this::unpinIfDue);
         unpinning = new Unpinner(new Unpinner.Dependencies(
                 clock,
@@ -166,6 +168,7 @@ final class TrackerEngine {
                 dependencies.store,
                 retention,
                 gate,
+                nodePins,
                 failures,
                 this::failed,
                 () -> this.settings.queueFull("unpin"),
@@ -422,7 +425,14 @@ final class TrackerEngine {
     /** Applies corrections to the rows that are unchanged since they were compared. Runs in the lane. */
     void correct(List<Reconciler.Correction> corrections) {
         lane.assertInside();
-        results.correct(operations, corrections);
+        results.correct(operations, corrections.stream().filter(one -> !adoptsVolunteersPin(one)).toList());
+    }
+
+    /** The copy of a remote pin gets a row only in order to be unpinned, which never happens to the volunteer's. */
+    private boolean adoptsVolunteersPin(Reconciler.Correction correction) {
+        return nodePins.isVolunteers(correction.cid())
+                && correction.expected() == null
+                && state.get().get(correction.cid()).filter(assignment::isElsewhere).isPresent();
     }
 
     private void dispatch() {

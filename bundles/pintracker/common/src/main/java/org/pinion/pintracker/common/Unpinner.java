@@ -54,6 +54,7 @@ final class Unpinner {
      * @param store has the holds of pins that left the pin set
      * @param retention keeps copies that are allocated elsewhere
      * @param gate keeps copies of pins that left the pin set
+     * @param nodePins removes pins from the IPFS node
      * @param failures logs failed unpins
      * @param failed records a failure and schedules the retry
      * @param queueFull the error of an unpin that does not fit into the queue
@@ -68,6 +69,7 @@ final class Unpinner {
             Part<Datastore> store,
             Retention retention,
             UnpinGate gate,
+            NodePinWriter nodePins,
             FailureLog failures,
             BiConsumer<Cid, TrackRow> failed,
             Supplier<String> queueFull,
@@ -178,7 +180,7 @@ final class Unpinner {
             if (operation.kind() == TrackerOperation.Kind.UNPIN) {
                 results.report(operation.cid(), TrackerStatus.UNPINNING, operation.attempts());
             }
-            dependencies.runner.run(operation, () -> node.unpin(operation.cid()), failure -> ended(operation, failure));
+            dependencies.runner.run(operation, () -> dependencies.nodePins.unpin(node, operation.cid()), failure -> ended(operation, failure));
         }
     }
 

@@ -1,0 +1,89 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.pintracker.common;
+
+import java.nio.ByteBuffer;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+
+/**
+ * Records the pins that a follower has made itself; all others on its IPFS node are the volunteer's. A lost entry only keeps
+ * a pin, so writes are not synced. {@code ipfs-cluster-follow leave} reads these keys too. Runs in the tracker's lane.
+ *
+ * <pre>
+ * f &lt;CID bytes&gt; = empty        f = empty, once the rows of an earlier release have been migrated
+ * </pre>
+ */
+final class FollowerPins {
+
+    private static final byte[] PREFIX = {'f'};
+    private static final int BATCH = 512;
+
+    private final Part<Datastore> store;
+    private final TrackRows rows;
+
+    FollowerPins(Part<Datastore> store, TrackRows rows) {
+        this.store = store;
+        this.rows = rows;
+    }
+
+    /** The first call migrates the rows, so it has to precede the first new row of a pin that the node has. */
+    boolean contains(Cid cid) {
+        if (!store.get().contains(Space.TRACKER, PREFIX)) {
+            migrate();
+        }
+        return store.get().contains(Space.TRACKER, key(cid));
+    }
+
+    void add(Cid cid) {
+        write(new WriteBatch(Purpose.RECORDS).put(Space.TRACKER, key(cid), new byte[0]));
+    }
+
+    void remove(Cid cid) {
+        write(new WriteBatch(Purpose.MAKING_ROOM).delete(Space.TRACKER, key(cid)));
+    }
+
+    /** Earlier releases treated every pin as the follower's. A full peer needs the entries to unpin anything. */
+    private void migrate() {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        try (Cursor<Tracked> all = rows.list(null)) {
+            for (Tracked tracked = all.next(); tracked != null; tracked = all.next()) {
+                TrackRow row = tracked.row();
+                if (row != null && row.phase() != TrackRow.Phase.PIN_ERROR) {
+                    batch.put(Space.TRACKER, key(tracked.cid()), new byte[0]);
+                }
+                if (batch.changes().size() >= BATCH) {
+                    write(batch);
+                    batch = new WriteBatch(Purpose.MAKING_ROOM);
+                }
+            }
+        }
+        write(batch.put(Space.TRACKER, PREFIX, new byte[0]));
+    }
+
+    private void write(WriteBatch batch) {
+        store.get().write(batch, Datastore.Durability.LATER);
+    }
+
+    private static byte[] key(Cid cid) {
+        ByteBuffer key = ByteBuffer.allocate(PREFIX.length + cid.size()).put(PREFIX);
+        cid.writeTo(key);
+        return key.array();
+    }
+}
