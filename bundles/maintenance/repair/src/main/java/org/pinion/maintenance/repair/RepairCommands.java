@@ -28,6 +28,7 @@ import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.control.RepairController;
 import org.pinion.maintenance.repair.control.StatusDocuments;
+import org.pinion.maintenance.repair.drain.TrashNotice;
 import org.pinion.maintenance.repair.peers.Departure;
 import org.pinion.maintenance.repair.peers.PeerStates;
 import org.pinion.spi.ClusterException;
@@ -65,6 +66,7 @@ final class RepairCommands {
 
     Map<String, Object> status() {
         Map<String, Object> status = new LinkedHashMap<>(documents.ofCluster());
+        status.put("peers", peersWithTrash(status));
         status.put("message", describe(status));
         return status;
     }
@@ -109,7 +111,24 @@ final class RepairCommands {
     }
 
     List<Map<?, ?>> peers() {
-        return StatusDocuments.peers(documents.ofCluster());
+        return peersWithTrash(documents.ofCluster());
+    }
+
+    private List<Map<?, ?>> peersWithTrash(Map<String, Object> status) {
+        return StatusDocuments.peers(status).stream().<Map<?, ?>>map(this::withTrash).toList();
+    }
+
+    /** Adds what "safe to remove" does not cover to the message of a peer. */
+    private Map<?, ?> withTrash(Map<?, ?> row) {
+        String notice = Boolean.TRUE.equals(row.get("safe_to_remove"))
+                ? TrashNotice.of(parts, PeerId.parse(Documents.text(row, "peer")))
+                : "";
+        if (notice.isEmpty()) {
+            return row;
+        }
+        Map<Object, Object> extended = new LinkedHashMap<>(row);
+        extended.put("message", row.get("message") + "; " + notice);
+        return extended;
     }
 
     Map<String, Object> resume(String idOrName) {
@@ -154,7 +173,7 @@ final class RepairCommands {
                 pause.accept(FIRST_REPORT_POLL);
                 Optional<Map<?, ?>> report = documents.drainOf(peer, state);
                 if (report.isPresent()) {
-                    return report.get();
+                    return withTrash(report.get());
                 }
             }
         } catch (ClusterException e) {
@@ -182,7 +201,7 @@ final class RepairCommands {
     private void checkKnown(PeerId peer) {
         if (!parts.names.get().members().contains(peer)
                 && !controller.status().graceLeft().containsKey(peer)
-                && peers().stream().noneMatch(row -> peer.toString().equals(row.get("peer")))) {
+                && StatusDocuments.peers(documents.ofCluster()).stream().noneMatch(row -> peer.toString().equals(row.get("peer")))) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,
                     peer + " is no member and holds no pins; \"ipfs-cluster-ctl peers states\" lists the peers");
@@ -219,7 +238,7 @@ final class RepairCommands {
                 first = false;
                 Optional<Map<?, ?>> report = poll(misses >= MAX_MISSES);
                 if (report.isPresent()) {
-                    return checked(report.get());
+                    return withTrash(checked(report.get()));
                 }
             }
             return null;

@@ -26,6 +26,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.common.Documents;
 import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -40,7 +41,7 @@ final class TrashQueries {
     /** Responds with the retention. */
     static final String INFO = "trash.info";
 
-    /** Responds with the CIDs that match a filter: the next ones in their order, or the latest unpins. */
+    /** Responds with the CIDs that match a filter: the next ones in their order, or the latest unpins. With {@code shards} it includes those. */
     static final String FIND = "trash.find";
 
     /** Responds with the entries of CIDs, and with how many of the CIDs fit into the response. */
@@ -89,13 +90,14 @@ final class TrashQueries {
         TrashFilter filter = TrashFilter.of(request);
         long limit = Math.min(Documents.number(request, "limit"), MAX_FOUND);
         boolean latest = Documents.flag(request, "latest");
+        boolean shards = Boolean.TRUE.equals(request.get("shards"));
         Cid after = request.containsKey("after") ? Cid.parse(Documents.text(request, "after")) : null;
         Queue<TrashEntry> found =
                 latest ? new PriorityQueue<>(Comparator.comparingLong(TrashEntry::unpinnedMillis)) : new ArrayDeque<>();
         boolean more = false;
         try (Cursor<TrashEntry> all = trash.update().list(after)) {
             for (TrashEntry entry = all.next(); entry != null; entry = all.next()) {
-                if (!entry.isWhole()
+                if (!(entry.isWhole() || (shards && entry.pin().type() == PinType.SHARD))
                         || !filter.matches(entry.pin(), entry.unpinnedMillis() + offset)
                         || trash.isPinned(entry.cid())) {
                     continue;

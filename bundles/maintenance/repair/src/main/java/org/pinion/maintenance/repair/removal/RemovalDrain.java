@@ -33,6 +33,7 @@ import org.pinion.maintenance.common.ReportTexts;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainAudit;
 import org.pinion.maintenance.repair.drain.DrainReport;
+import org.pinion.maintenance.repair.drain.TrashNotice;
 import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.maintenance.repair.peers.Departure;
@@ -125,6 +126,10 @@ final class RemovalDrain implements PeerEvacuation.Job {
             throw refusal(
                     "too few other peers are online with free space. Nothing was changed. Add a peer, free some space or"
                             + " lower the replication factor");
+        }
+        String trash = TrashNotice.of(parts, peer);
+        if (!trash.isEmpty()) {
+            LOG.warn("{} is being removed; {}", parts.name(peer), trash);
         }
         context.listeners.add(listener);
         state = context.states.recorded().get(peer);
