@@ -14,45 +14,30 @@
 package org.pinion.access.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.pinion.access.requests.SimulatedCluster.drain;
-import static org.pinion.access.requests.SimulatedCluster.now;
-import static org.pinion.access.requests.SimulatedCluster.pin;
+import static org.pinion.itests.simulator.SimulatedCluster.drain;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequest;
-import org.pinion.spi.access.RequestedPins;
-import org.pinion.spi.access.Role;
-import org.pinion.spi.consensus.Quorum;
-import org.pinion.spi.part.Parts;
+import org.pinion.spi.consensus.Consensus;
 
 /** Records and the pin set are not atomic; whatever arrives first, a wanted pin stays and a removed one does not return. */
-class ConvergenceTest {
-    private static final Caller ALICE = Caller.user("alice", Role.OWN, "");
-    private static final Caller BOB = Caller.user("bob", Role.OWN, "");
-
-    private final SimulatedCluster cluster = new SimulatedCluster();
-    private final SimulatedCluster.Peer a = cluster.start();
-    private final SimulatedCluster.Peer b = cluster.start();
-
+class ConvergenceTest extends RequestsFixture {
     private void partition() {
-        cluster.pinLink.cut();
-        cluster.recordLink.cut();
+        cluster.pinLog.hold();
+        cluster.recordLog.hold();
     }
 
     private void heal(boolean recordsFirst) {
-        (recordsFirst ? cluster.recordLink : cluster.pinLink).heal();
+        (recordsFirst ? cluster.recordLog : cluster.pinLog).release();
         cluster.settle();
-        (recordsFirst ? cluster.pinLink : cluster.recordLink).heal();
+        (recordsFirst ? cluster.pinLog : cluster.recordLog).release();
         cluster.settle();
     }
 
@@ -82,6 +67,7 @@ class ConvergenceTest {
         assertThat(a.as(BOB).get(cid(1))).isPresent();
         assertThat(b.as(ALICE).get(cid(1))).isEmpty();
         now(a.as(BOB).unpin(cid(1)));
+        cluster.settle();
         assertThat(b.has(1)).isFalse();
     }
 
@@ -114,7 +100,7 @@ class ConvergenceTest {
     @Test
     void aPinStaysWhileARequestThatItListsHasNotArrived() {
         now(a.as(ALICE).pin(pin(1)));
-        cluster.recordLink.cut();
+        cluster.recordLog.hold();
         now(b.as(BOB).pin(pin(1)));
         now(b.as(BOB).pin(pin(2)));
 
@@ -128,10 +114,10 @@ class ConvergenceTest {
     @ValueSource(booleans = {true, false})
     void aRequestThatArrivesJustBeforeTheUnpinOfTheLastOneKeepsThePin(boolean raft) {
         if (raft) {
-            cluster.peers.forEach(peer -> peer.services.put(Quorum.class, CompletableFuture::new));
+            useRaft();
         }
         now(a.as(ALICE).pin(pin(1)));
-        a.beforePinWrite = () -> now(b.as(BOB).pin(pin(1)));
+        a.machine().beforePinWrite.add(() -> now(b.as(BOB).pin(pin(1))));
 
         now(a.as(ALICE).unpin(cid(1)));
         assertThat(a.has(1)).isFalse();
@@ -146,15 +132,11 @@ class ConvergenceTest {
 
     @Test
     void aCrashBetweenRequestAndPinIsCompletedAtTheRestart() {
-        a.beforePinWrite = () -> {
-            throw new AssertionError("crash");
-        };
-        assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(1)))).hasMessageContaining("crash");
-        a.stopBundle();
+        crash(a.machine(), a.machine().beforePinWrite, () -> a.as(ALICE).pin(pin(1)));
         cluster.settle();
         assertThat(b.has(1)).isFalse();
 
-        a.startBundle();
+        a.machine().start();
         cluster.settle();
         assertThat(b.has(1)).isTrue();
     }
@@ -162,11 +144,7 @@ class ConvergenceTest {
     @Test
     void aCrashBetweenTheEndOfTheLastRequestAndTheUnpinIsCompletedByAnotherPeer() {
         now(a.as(ALICE).pin(pin(1)));
-        a.beforePinWrite = () -> {
-            throw new AssertionError("crash");
-        };
-        assertThatThrownBy(() -> now(a.as(ALICE).unpin(cid(1)))).hasMessageContaining("crash");
-        a.stopBundle();
+        crash(a.machine(), a.machine().beforePinWrite, () -> a.as(ALICE).unpin(cid(1)));
         cluster.settle();
 
         assertThat(b.has(1)).isFalse();
@@ -176,10 +154,10 @@ class ConvergenceTest {
     void aRequestWhoseWriteFailedButArrivesLaterDoesNotCount() {
         now(a.as(BOB).pin(pin(2)));
         Request late = new Request("alice", 5, 5, Request.Kind.PIN, pin(1), Request.UNKNOWN, "");
-        new RequestRows(new Parts(a.services.context())).beginWrite(late.key());
+        new RequestRows(a.machine().process().parts).beginWrite(late.key());
         cluster.settle();
 
-        new RequestRecords(new Parts(b.services.context()), InstantSource.system()).put(late);
+        new RequestRecords(b.machine().process().parts, cluster::now).put(late);
         cluster.settle();
 
         assertThat(a.usage("alice")).isEqualTo(Usage.NONE);
@@ -187,11 +165,11 @@ class ConvergenceTest {
 
     @Test
     void aRequestThatArrivesDuringTheFirstWriteOfAPinIsNotOverlooked() {
-        cluster.recordLink.cut();
-        cluster.pinLink.cut();
+        cluster.recordLog.hold();
+        cluster.pinLog.hold();
         now(b.as(BOB).pin(pin(1)));
         b.stopBundle();
-        a.beforePinWrite = cluster.recordLink::heal;
+        a.machine().beforePinWrite.add(this::releaseRecords);
         now(a.as(ALICE).pin(pin(1, o -> o.expireAt(cluster.in(Duration.ofHours(1))))));
         assertThat(a.shared(1).expireAt()).isNotNull();
 
@@ -205,7 +183,7 @@ class ConvergenceTest {
         now(a.as(ALICE).pin(pin(1)));
         now(a.as(BOB).pin(pin(1)));
 
-        now(b.logUnpin(pin(1)));
+        now(b.machine().get(Consensus.class).logUnpin(pin(1)));
         cluster.settle();
 
         assertThat(a.has(1)).isFalse();
@@ -217,23 +195,24 @@ class ConvergenceTest {
         Instant inAnHour = cluster.in(Duration.ofHours(1));
         now(a.as(ALICE).pin(pin(1)));
 
-        now(b.logPin(pin(1, o -> o.replication(-1, -1).expireAt(inAnHour))));
+        now(b.machine().get(Consensus.class).logPin(pin(1, o -> o.replication(-1, -1).expireAt(inAnHour))));
         cluster.settle();
         assertThat(a.shared(1).expireAt()).isNull();
 
         now(a.as(ALICE).unpin(cid(1)));
+        cluster.settle();
         assertThat(a.shared(1).expireAt()).isEqualTo(inAnHour);
     }
 
     private void restore(Pin saved) {
-        now(a.logPin(a.services.part(RequestedPins.class).get().restored(saved, null)));
+        a.machine().operator().importPins(List.of(saved), false);
         cluster.settle();
     }
 
     @Test
     void restoringWhatAnAdministratorRemovedBringsTheRequestsBack() {
         PinRequest hers = now(a.requests().create(ALICE, pin(1, o -> o.name("hers"))));
-        Pin saved = a.state.get(cid(1)).orElseThrow();
+        Pin saved = a.machine().pin(cid(1)).orElseThrow();
         for (int round = 0; round < 2; round++) {
             now(a.operator().unpin(cid(1)));
             cluster.settle();
@@ -243,14 +222,16 @@ class ConvergenceTest {
                     .containsExactly(hers.id());
         }
         now(b.as(ALICE).unpin(cid(1)));
+        cluster.settle();
         assertThat(a.has(1)).isFalse();
     }
 
     @Test
     void restoringWhatItsUserRemovedMakesAnOperatorsPin() {
         now(a.as(ALICE).pin(pin(1, o -> o.name("hers"))));
-        Pin saved = a.state.get(cid(1)).orElseThrow();
+        Pin saved = a.machine().pin(cid(1)).orElseThrow();
         now(a.as(ALICE).unpin(cid(1)));
+        cluster.settle();
 
         restore(saved);
 

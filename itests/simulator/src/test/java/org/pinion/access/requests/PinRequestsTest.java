@@ -15,9 +15,7 @@ package org.pinion.access.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.pinion.access.requests.SimulatedCluster.drain;
-import static org.pinion.access.requests.SimulatedCluster.now;
-import static org.pinion.access.requests.SimulatedCluster.pin;
+import static org.pinion.itests.simulator.SimulatedCluster.drain;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
@@ -46,14 +44,14 @@ import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
 
 /** What users and operators get when they want the same content. */
-class PinRequestsTest {
-    private static final Caller ALICE = Caller.user("alice", Role.OWN, "");
-    private static final Caller BOB = Caller.user("bob", Role.OWN, "");
-
-    private final SimulatedCluster cluster = new SimulatedCluster();
-    private final SimulatedCluster.Peer a = cluster.start();
-    private final SimulatedCluster.Peer b = cluster.start();
+class PinRequestsTest extends RequestsFixture {
     private final Instant inAnHour = cluster.in(Duration.ofHours(1));
+
+    private static void assertTerms(PinOptions options, int replication, Instant expiry) {
+        assertThat(options)
+                .extracting(PinOptions::replicationMin, PinOptions::replicationMax, PinOptions::expireAt)
+                .containsExactly(replication, replication, expiry);
+    }
 
     @Test
     void thePinHasTheStrongestTermsAndGoesWithTheLastRequest() {
@@ -68,21 +66,23 @@ class PinRequestsTest {
 
         assertThat(his.options().name()).isEqualTo("his");
         assertThat(his.options().metadata()).isEmpty();
-        assertThat(Terms.of(a.shared(1))).isEqualTo(new Terms(-1, -1, null));
+        assertTerms(a.shared(1), -1, null);
         assertThat(a.shared(1).mode()).isEqualTo(PinMode.RECURSIVE);
 
         now(a.as(ALICE).unpin(cid(1)));
+        cluster.settle();
         assertThat(a.shared(1).expireAt()).isEqualTo(inAnHour);
         assertThat(a.shared(1).name()).isEqualTo("his");
         assertThat(a.as(ALICE).get(cid(1))).isEmpty();
 
         now(a.as(BOB).unpin(cid(1)));
+        cluster.settle();
         assertThat(b.has(1)).isFalse();
     }
 
     @Test
     void anExpiredRequestEndsAlone() {
-        now(a.as(ALICE).pin(pin(1, o -> o.expireAt(cluster.in(Duration.ofSeconds(50))))));
+        now(a.as(ALICE).pin(pin(1, o -> o.expireAt(cluster.in(Duration.ofSeconds(80))))));
         now(a.as(BOB).pin(pin(1, o -> o.expireAt(cluster.in(Duration.ofSeconds(10))))));
 
         cluster.settle();
@@ -101,6 +101,7 @@ class PinRequestsTest {
         PinOptions before = a.shared(1);
 
         now(b.as(ALICE).pin(pin(1, o -> o.name("mine").origins(List.of(origin)))));
+        cluster.settle();
         assertThat(a.shared(1).name()).isEqualTo("site");
         assertThat(a.shared(1).expireAt()).isNull();
         assertThat(a.shared(1).origins()).containsExactly(origin);
@@ -115,11 +116,12 @@ class PinRequestsTest {
         now(a.as(ALICE).pin(pin(1)));
 
         now(a.operator().pin(pin(1, o -> o.name("short").replication(1, 1).expireAt(inAnHour))));
-        now(a.services.part(PinMerger.class).get().merge(pin(1, o -> o.name("renamed")), PinMerge.KEEP));
-        assertThat(Terms.of(b.shared(1))).isEqualTo(new Terms(-1, -1, null));
+        now(a.machine().get(PinMerger.class).merge(pin(1, o -> o.name("renamed")), PinMerge.KEEP));
+        assertTerms(b.shared(1), -1, null);
 
         now(a.as(ALICE).unpin(cid(1)));
-        assertThat(Terms.of(b.shared(1))).isEqualTo(new Terms(1, 1, inAnHour));
+        cluster.settle();
+        assertTerms(b.shared(1), 1, inAnHour);
         assertThat(b.shared(1).name()).isEqualTo("renamed");
         assertThat(b.shared(1).metadata()).isEmpty();
     }
@@ -149,13 +151,12 @@ class PinRequestsTest {
         Pinset ci = a.as(Caller.user("alice", Role.ADD, ""));
         now(a.as(ALICE).pin(pin(1)));
 
-        assertThat(Terms.of(now(ci.pin(pin(1, o -> o.replication(1, 1).expireAt(inAnHour))))
-                        .options()))
-                .isEqualTo(new Terms(-1, -1, null));
+        Pin again = now(ci.pin(pin(1, o -> o.replication(1, 1).expireAt(inAnHour))));
+        assertTerms(again.options(), -1, null);
         assertThatThrownBy(() -> now(ci.unpin(cid(1)))).hasMessageContaining("the role add cannot unpin");
         assertThatThrownBy(() -> now(ci.pin(pin(1, o -> o.mode(PinMode.DIRECT)))))
                 .hasMessageContaining("cannot become direct");
-        assertThat(Terms.of(a.shared(1))).isEqualTo(new Terms(-1, -1, null));
+        assertTerms(a.shared(1), -1, null);
     }
 
     @Test
@@ -217,15 +218,19 @@ class PinRequestsTest {
         assertThat(drain(b.as(ALICE).list(null))).hasSize(1);
 
         now(b.requests().end(ALICE, second.id()));
+        cluster.settle();
         assertThat(a.has(1)).isTrue();
         now(b.requests().end(ALICE, first.id()));
+        cluster.settle();
         assertThat(a.has(1)).isFalse();
     }
 
     @Test
     void aReplacedRequestKeepsItsBlocksUntilItsSuccessorIsComplete() {
+        cluster.content.sizes.putAll(Map.of(cid(1), 100L, cid(2), 110L));
+        cluster.content.withdrawn.add(cid(2));
         PinRequest old = now(a.requests().create(ALICE, pin(1)));
-        cluster.sizes.put(cid(1), 100L);
+        cluster.settle();
 
         PinRequest next = now(a.requests().replace(ALICE, old.id(), pin(2)));
         cluster.settle();
@@ -234,7 +239,8 @@ class PinRequestsTest {
                 .containsExactly(next.id());
         assertThat(a.has(1)).isTrue();
 
-        cluster.sizes.put(cid(2), 110L);
+        cluster.content.withdrawn.clear();
+        cluster.runUntil(Duration.ofMinutes(2), () -> !cluster.content.holders(cid(2)).isEmpty());
         cluster.settle();
         assertThat(a.has(1)).isFalse();
         assertThat(b.usage("alice")).isEqualTo(new Usage(110, 0, 1, 0));
@@ -245,7 +251,6 @@ class PinRequestsTest {
         for (int i = 0; i < 450; i++) {
             String name = "n" + (1000 - i);
             now(a.as(i % 9 == 0 ? BOB : ALICE).pin(pin(i, o -> o.name(name))));
-            cluster.advance(Duration.ofMillis(100));
         }
         PinFinder finder = b.requests().view(ALICE).service(PinFinder.class);
         List<Pin> all = drain(b.as(ALICE).list(null));
@@ -268,9 +273,10 @@ class PinRequestsTest {
         now(a.as(ALICE).pin(pin(1, o -> o.name("hers"))));
         now(a.as(BOB).pin(pin(1, o -> o.name("his"))));
         now(a.as(BOB).unpin(cid(1)));
-        b.events.add(new Event("pin_added", Map.of("pin", pin(1))));
+        cluster.settle();
+        b.machine().events.add(new Event("pin_added", Map.of("pin", pin(1))));
 
-        assertThat(b.events.stream().flatMap(event -> b.requests().view(BOB).visible(event).stream()))
+        assertThat(b.machine().events.stream().flatMap(event -> b.requests().view(BOB).visible(event).stream()))
                 .extracting(event -> event.type() + " "
                         + ((Pin) Objects.requireNonNull(event.fields().get("pin")))
                                 .options()
@@ -283,12 +289,13 @@ class PinRequestsTest {
         now(a.as(ALICE).pin(pin(1)));
         a.stopBundle();
 
-        assertThatThrownBy(() -> now(a.operator().pin(pin(1, o -> o.expireAt(inAnHour)))))
-                .hasMessageContaining("RequestedPins is not available");
         now(a.operator().pin(pin(2)));
         now(b.as(BOB).pin(pin(3)));
+        assertThatThrownBy(() -> now(a.operator().pin(pin(1, o -> o.expireAt(inAnHour)))))
+                .hasMessageContaining("is not available");
 
         a.startBundle();
+        cluster.runUntil(Duration.ofSeconds(1), () -> !drain(a.as(BOB).list(null)).isEmpty());
         assertThat(drain(a.as(BOB).list(null))).hasSize(1);
     }
 }

@@ -15,58 +15,56 @@ package org.pinion.access.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.pinion.access.requests.SimulatedCluster.now;
-import static org.pinion.access.requests.SimulatedCluster.pin;
+import static org.pinion.itests.simulator.SimulatedCluster.drain;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
-import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.itests.simulator.Feature;
+import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.itests.simulator.SimulatedUpload;
 import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequest;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.adder.AddParams;
-import org.pinion.spi.adder.Adder;
-import org.pinion.spi.adder.TargetedAdder;
-import org.pinion.spi.capacity.PinMeter;
-import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.VersionReservations;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
 
-class QuotasTest {
+class QuotasTest extends RequestsFixture {
     private static final long ANY = Quota.UNLIMITED;
-    private static final Caller ALICE = Caller.user("alice", Role.OWN, "");
-    private static final Caller BOB = Caller.user("bob", Role.OWN, "");
 
-    private final SimulatedCluster cluster = new SimulatedCluster();
-    private final SimulatedCluster.Peer a = cluster.start();
-    private final SimulatedCluster.Peer b = cluster.start();
+    private void setQuota(String user, long bytes, long pins, long unfinished) {
+        now(a.machine().get(ClusterRecords.class).put(Quotas.TABLE, user, new Quota(bytes, pins, unfinished).encode()));
+    }
 
-    /** Adds blocks of 100 bytes as the adder would, and runs something before it pins. */
-    private void add(Caller caller, int number, int blocks, Runnable meanwhile) throws IOException {
-        a.services.put(TargetedAdder.class, target -> (source, params, output) -> {
-            for (int i = 0; i < blocks; i++) {
-                target.receive(100);
-            }
-            meanwhile.run();
-            target.pin(pin(number), blocks * 100L);
-            return cid(number);
-        });
-        a.requests().view(caller).service(Adder.class).add(() -> null, AddParams.DEFAULT, line -> {});
+    /** Adds blocks of 100 bytes, and runs something before it pins. */
+    private void add(Caller caller, int number, int blocks, Runnable meanwhile) {
+        cluster.content.sizes.put(cid(number), blocks * 100L);
+        a.machine().as(caller).add(new SimulatedUpload(pin(number), false, meanwhile));
+        deliver();
+    }
+
+    private Cursor<?> beginPublish(SimulatedPeer peer, long bytes) {
+        cluster.content.sizes.put(cid(9), bytes);
+        Caller token = new Caller(Caller.Kind.USER, "alice", Role.ADD, "token", Map.of(Caller.PUBLISH_NAME, "blog"));
+        return (Cursor<?>) peer.as(token).call("NamePublish", "name=blog", "cid=" + cid(9), "wait-timeout=2m");
+    }
+
+    /** A publish of Alice reserves bytes on a third peer, which dies. The reservation lasts until its lease expires. */
+    private void reserve(SimulatedPeer third, long bytes) {
+        Cursor<?> publish = beginPublish(third, bytes);
+        publish.next();
+        crash(third, third.afterRecordWrite, () -> drain(publish));
     }
 
     @Test
     void theDefaultAppliesUnlessAUserHasTheirOwnLimit() {
-        a.setQuota("*", ANY, 1, ANY);
-        a.setQuota("bob", Quota.DEFAULT, 2, Quota.DEFAULT);
+        setQuota("*", ANY, 1, ANY);
+        setQuota("bob", Quota.DEFAULT, 2, Quota.DEFAULT);
         now(a.as(ALICE).pin(pin(1)));
         now(a.as(BOB).pin(pin(1)));
         now(a.as(BOB).pin(pin(2)));
@@ -82,44 +80,44 @@ class QuotasTest {
 
     @Test
     void unfinishedPinsAreLimitedUntilTheyAreComplete() {
-        a.setQuota("alice", ANY, ANY, 1);
+        setQuota("alice", ANY, ANY, 1);
         now(a.as(ALICE).pin(pin(1)));
         assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(2))))
                 .hasMessageContaining("1 of 1 allowed pins are unfinished");
 
-        cluster.sizes.put(cid(1), 5L);
+        cluster.settle();
         now(a.as(ALICE).pin(pin(2)));
     }
 
     @Test
     void aRequestThatComesBackInASnapshotIsCheckedAgainstAllOthers() {
-        a.setQuota("alice", ANY, 1, ANY);
-        cluster.recordLink.cut();
+        setQuota("alice", ANY, 1, ANY);
+        cluster.recordLog.hold();
         now(b.as(ALICE).pin(pin(2)));
-        a.beforeRecordWrite = a.services.part(RecordListener.class).get()::installingSnapshot;
-        a.afterRecordWrite = cluster.recordLink::heal;
+        a.machine().beforeRecordWrite.add(() -> a.machine().process().all(RecordListener.class).forEach(RecordListener::installingSnapshot));
+        a.machine().afterRecordWrite.add(this::releaseRecords);
 
         assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(1)))).hasMessageContaining("1 of 1 allowed pins are used");
         assertThat(a.has(1)).isFalse();
     }
 
     @Test
-    void publishedVersionsCountAgainstTheQuotaOfRequests() throws IOException {
-        a.setQuota("alice", 1_000, ANY, ANY);
-        cluster.sizes.put(cid(9), 700L);
-        a.services.put(VersionOwners.class, () -> Map.of("alice", List.of(cid(9))));
+    void publishedVersionsCountAgainstTheQuotaOfRequests() {
+        setQuota("alice", 1_000, ANY, ANY);
+        drain(beginPublish(a.machine(), 700));
 
         assertThatThrownBy(() -> add(ALICE, 1, 4, () -> {})).hasMessageContaining("700 of 1000 allowed bytes are used");
         add(ALICE, 1, 3, () -> {});
-        ByteQuotas quotas = a.services.part(ByteQuotas.class).get();
+        ByteQuotas quotas = a.machine().get(ByteQuotas.class);
         assertThat(quotas.allowance("alice")).contains(new ByteQuotas.Allowance(1_000, 1_000));
         assertThat(quotas.allowance("bob")).isEmpty();
     }
 
     @Test
     void anAddIsRefusedIfAPublishReservesTheBytesJustBeforeItsRequestIsWritten() {
-        a.setQuota("alice", 1_000, ANY, ANY);
-        a.beforeRecordWrite = () -> a.services.put(VersionReservations.class, user -> 700);
+        SimulatedPeer third = cluster.start(1).peer(2);
+        setQuota("alice", 1_000, ANY, ANY);
+        a.machine().beforeRecordWrite.add(() -> reserve(third, 700));
 
         assertThatThrownBy(() -> add(ALICE, 1, 4, () -> {})).hasMessageContaining("700 of 1000 allowed bytes are used");
         assertThat(a.has(1)).isFalse();
@@ -127,32 +125,28 @@ class QuotasTest {
 
     @Test
     void aPinWaitsForAPublishThatReservesTheBytesWhileItsSizeIsWritten() {
-        AtomicLong reserved = new AtomicLong();
-        a.setQuota("alice", 1_000, ANY, ANY);
+        SimulatedPeer third = cluster.start(1).peer(2);
+        setQuota("alice", 1_000, ANY, ANY);
+        cluster.content.sizes.put(cid(1), 400L);
         now(a.as(ALICE).pin(pin(1)));
-        cluster.settle();
-        for (SimulatedCluster.Peer peer : List.of(a, b)) {
-            peer.services.put(VersionReservations.class, user -> reserved.get());
-            peer.beforeRecordWrite = () -> reserved.set(700);
-        }
-
-        cluster.sizes.put(cid(1), 400L);
+        cluster.peers.forEach(peer -> peer.beforeRecordWrite.add(() -> {
+            cluster.peers.forEach(any -> any.beforeRecordWrite.clear());
+            reserve(third, 700);
+        }));
         cluster.settle();
 
-        assertThat(reserved).hasValue(700);
+        assertThat(b.machine().get(VersionReservations.class).reservedBytes("alice")).isEqualTo(700);
         assertThat(b.usage("alice")).isEqualTo(new Usage(0, 0, 1, 1));
         assertThat(b.has(1)).isTrue();
 
-        List.of(a, b).forEach(peer -> peer.beforeRecordWrite = () -> {});
-        reserved.set(0);
-        cluster.settle();
+        cluster.run(Duration.ofMinutes(3));
 
         assertThat(b.usage("alice")).isEqualTo(new Usage(400, 0, 1, 0));
     }
 
     @Test
-    void uploadsInProgressCount() throws IOException {
-        a.setQuota("alice", 1_000, ANY, ANY);
+    void uploadsInProgressCount() {
+        setQuota("alice", 1_000, ANY, ANY);
 
         add(
                 ALICE,
@@ -169,9 +163,10 @@ class QuotasTest {
 
     @Test
     void aPinThatTurnsOutTooLargeFailsOnlyForItsUser() {
-        a.setQuota("alice", 1_000, ANY, ANY);
+        setQuota("alice", 1_000, ANY, ANY);
+        cluster.content.sizes.putAll(Map.of(cid(1), 2_000L, cid(2), 700L, cid(3), 700L));
         now(a.as(BOB).pin(pin(1)));
-        cluster.sizes.put(cid(1), 2_000L);
+        cluster.settle();
         PinRequest shared = now(a.requests().create(ALICE, pin(1)));
         now(a.requests().create(ALICE, pin(2)));
         now(a.requests().create(ALICE, pin(3)));
@@ -179,8 +174,6 @@ class QuotasTest {
                 .as("it does not reveal that the content is there")
                 .isEqualTo(-1);
 
-        cluster.sizes.put(cid(2), 700L);
-        cluster.sizes.put(cid(3), 700L);
         cluster.settle();
 
         assertThat(b.requests().get(ALICE, shared.id()).orElseThrow().refusal()).contains("of 1000 allowed bytes");
@@ -191,12 +184,10 @@ class QuotasTest {
 
     @Test
     void aFetchIsStoppedOnceItExceedsTheQuota() {
-        a.setQuota("alice", 1_000, ANY, ANY);
+        setQuota("alice", 1_000, ANY, ANY);
+        cluster.content.withdrawn.add(cid(1));
         now(a.as(ALICE).pin(pin(1)));
-        b.services.put(IpfsConnector.class, (IpfsConnector) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {IpfsConnector.class, PinMeter.class},
-                (self, method, arguments) -> Map.of(cid(1), 1_001L)));
+        b.machine().node.fetching.replace(cid(1), 1_001L);
 
         cluster.settle();
 
@@ -206,26 +197,29 @@ class QuotasTest {
 
     @Test
     void aLowerQuotaRemovesNothing() {
-        a.setQuota("alice", 1_000, ANY, ANY);
+        setQuota("alice", 1_000, ANY, ANY);
         now(a.as(ALICE).pin(pin(1)));
-        cluster.sizes.put(cid(1), 900L);
+        cluster.content.sizes.put(cid(1), 900L);
         cluster.settle();
 
-        a.setQuota("alice", 1, 0, 0);
+        setQuota("alice", 1, 0, 0);
         now(a.as(ALICE).pin(pin(1, o -> o.name("renamed"))));
-        a.stopBundle();
-        a.services.put(Datastore.class, new TrackerFakes.Store());
-        a.startBundle();
+        // A peer whose bundle starts late builds its index from the records.
+        Peer late = new Peer(cluster.addPeer());
+        late.machine().features.remove(Feature.REQUESTS);
+        late.machine().start();
+        deliver();
+        late.startBundle();
         cluster.settle();
 
         assertThat(a.has(1)).isTrue();
-        assertThat(a.usage("alice")).isEqualTo(new Usage(900, 0, 1, 0));
+        assertThat(late.usage("alice")).isEqualTo(new Usage(900, 0, 1, 0));
     }
 
     @Test
     void ofTwoConcurrentRequestsForTheLastPinTheOneThatIsOrderedFirstWins() {
-        a.setQuota("alice", ANY, 1, ANY);
-        a.beforeRecordWrite = () -> now(b.as(ALICE).pin(pin(2)));
+        setQuota("alice", ANY, 1, ANY);
+        a.machine().beforeRecordWrite.add(() -> now(b.as(ALICE).pin(pin(2))));
 
         assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(1)))).isInstanceOf(QuotaExceededException.class);
 
@@ -237,13 +231,13 @@ class QuotasTest {
 
     @Test
     void eachSideOfAPartitionCanUseWhatWasFreeAndNothingIsRemovedAfterwards() {
-        a.setQuota("alice", ANY, 1, ANY);
-        cluster.recordLink.cut();
-        cluster.pinLink.cut();
+        setQuota("alice", ANY, 1, ANY);
+        cluster.recordLog.hold();
+        cluster.pinLog.hold();
         now(a.as(ALICE).pin(pin(1)));
         now(b.as(ALICE).pin(pin(2)));
-        cluster.recordLink.heal();
-        cluster.pinLink.heal();
+        cluster.recordLog.release();
+        cluster.pinLog.release();
         cluster.settle();
 
         assertThat(a.has(1) && a.has(2)).isTrue();
