@@ -15,96 +15,94 @@ package org.pinion.names.publisher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.pinion.names.publisher.SimulatedCluster.cid;
+import static org.pinion.itests.simulator.SimulatedCluster.await;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.KeyFormat;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.records.ClusterRecord;
 
 /** Who can decrypt the keys of names, and moving keys in and out. */
-class NameKeysTest {
-    private final SimulatedCluster cluster;
-    private final SimulatedPeer first;
-    private final SimulatedPeer second;
-    private final SimulatedPeer third;
-
-    NameKeysTest(@TempDir Path folder) {
-        cluster = new SimulatedCluster(3, folder);
-        first = cluster.peer(0);
-        second = cluster.peer(1);
-        third = cluster.peer(2);
-    }
-
-    private static boolean hasSecrets(SimulatedPeer peer) {
-        return Files.exists(peer.folder.resolve("pinion/name-secrets"));
+class NameKeysTest extends NamesFixture {
+    private static boolean hasSecrets(Peer peer) {
+        return Files.exists(peer.machine.folder().resolve("pinion/name-secrets"));
     }
 
     private static String file(PrivateKey key) {
         return "key=" + Base64.getEncoder().encodeToString(KeyFormat.PEM_PKCS8.encode(key));
     }
 
-    private void putRecord(String table, SimulatedPeer peer, String value) {
-        String key = peer.id.toString();
-        cluster.write(
-                first, table, key, Optional.of(new ClusterRecord(table, key, value.getBytes(StandardCharsets.UTF_8))));
+    private void putRecord(String table, Peer peer, String value) {
+        putRecord(table, peer.machine.id.toString(), value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void trustEverybody() {
+        cluster.peers.forEach(peer -> peer.trusts = other -> true);
+    }
+
+    private void assertRefusesThird(String query, Map<String, ?> request) {
+        PeerQueries queries = third.machine.get(PeerQueries.class);
+        assertThatThrownBy(() -> await(queries.call(first.machine.id, query, request, Duration.ofSeconds(5))))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORBIDDEN));
     }
 
     @Test
     void theSecretReachesListedPeersButNoFollower() {
-        third.isFollower = true;
+        third.machine.follower = true;
+        third.start("");
+        awaitPings();
         assertThat(first.publish("one").get("hint")).isNull();
         assertThat(hasSecrets(second)).isTrue();
         assertThat(hasSecrets(third)).isFalse();
         assertThatThrownBy(() -> third.publish("two")).hasMessageContaining("follower mode");
-        assertThat(third.query(first.id, "names.sign", Map.of())).isCompletedExceptionally();
+        assertRefusesThird("names.sign", Map.of());
     }
 
     @Test
     void whenEverybodyIsTrustedOnlyInvitedAndInvitingPeersGetTheSecret() {
-        cluster.trustsEverybody = true;
+        trustEverybody();
         putRecord(TrustRecord.INVITERS_TABLE, first, "");
         putRecord(TrustRecord.TABLE, second, "trusted");
         putRecord(TrustRecord.TABLE, third, "distrusted");
         second.publish("one");
-        cluster.advance(Duration.ofMinutes(1));
-        assertThat(cluster.peers).map(NameKeysTest::hasSecrets).containsExactly(true, true, false);
-        assertThat(third.query(first.id, "names.secrets", Map.of("secrets", List.of(Map.of("secret", new byte[32])))))
-                .isCompletedExceptionally();
+        cluster.run(Duration.ofMinutes(1));
+        assertThat(peers).map(NameKeysTest::hasSecrets).containsExactly(true, true, false);
+        assertRefusesThird("names.secrets", Map.of("secrets", List.of(Map.of("secret", new byte[32]))));
     }
 
     @Test
     void peersWithoutTheSecretReportItUntilTheyShareASetting() {
-        cluster.trustsEverybody = true;
+        trustEverybody();
         assertThat(third.publish("one").get("hint")).asString().contains("no other peer can republish");
         Object path = second.publish("two").get("path");
-        cluster.advance(Duration.ofMinutes(1));
-        assertThat(second.problems()).containsExactly("name-key-missing");
-        assertThat(third.problems()).isEmpty();
+        cluster.run(Duration.ofMinutes(1));
+        assertThat(second.machine.problems()).containsExactly("name-key-missing");
+        assertThat(third.machine.problems()).isEmpty();
         third.stop();
         assertThatThrownBy(() -> second.publish("three")).hasMessageContaining("no live peer can decrypt");
 
         second.stop();
         second.start("ab".repeat(32));
         third.start("ab".repeat(32));
-        cluster.advance(Duration.ofMinutes(1));
+        cluster.run(Duration.ofMinutes(1));
         third.stop();
-        assertThat(second.problems()).isEmpty();
+        assertThat(second.machine.problems()).isEmpty();
         assertThat(second.publish("three").get("path")).isEqualTo(path);
     }
 
@@ -113,7 +111,7 @@ class NameKeysTest {
         Object generated = first.publish("one").get("path");
         PrivateKey key = PrivateKey.generate(KeyType.ED25519);
         long sequence = 1L << 61;
-        cluster.sent.add(IpnsRecord.create(
+        sent.add(IpnsRecord.create(
                 key, "/ipfs/" + cid("kubo"), sequence, Instant.parse("2030-01-01T00:00:00Z"), Duration.ZERO));
 
         String path = second.field("path", "NameKeyImport", "name=blog", file(key));
@@ -124,7 +122,7 @@ class NameKeysTest {
         assertThat(Base64.getDecoder().decode(third.field("key", "NameKeyExport", "name=blog")))
                 .isEqualTo(key.marshal());
         String seed = HexFormat.of().formatHex(key.raw(), 0, 32);
-        try (Cursor<ClusterRecord> rows = first.records.scan("names", "")) {
+        try (Cursor<ClusterRecord> rows = first.records().scan("names", "")) {
             for (ClusterRecord row = rows.next(); row != null; row = rows.next()) {
                 assertThat(HexFormat.of().formatHex(row.value())).doesNotContain(seed);
             }

@@ -15,14 +15,11 @@ package org.pinion.names.publisher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.pinion.names.publisher.SimulatedCluster.cid;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -32,39 +29,28 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.names.ResolvedName;
 
 /** Following a foreign name. */
-class FollowingTest {
+class FollowingTest extends NamesFixture {
     private static final Duration TTL = Duration.ofSeconds(30);
 
     private final PrivateKey key = PrivateKey.generate(KeyType.ED25519);
     private final IpfsPath name = IpnsNames.path(PeerId.of(key));
-    private final SimulatedCluster cluster;
-    private final SimulatedPeer first;
-    private final SimulatedPeer second;
-    private final SimulatedPeer third;
-
-    FollowingTest(@TempDir Path folder) {
-        cluster = new SimulatedCluster(3, folder);
-        first = cluster.peer(0);
-        second = cluster.peer(1);
-        third = cluster.peer(2);
-    }
 
     private void pointTo(String content, long sequence) {
         String path = "/ipfs/" + cid(content);
         IpnsRecord record = IpnsRecord.create(key, path, sequence, Instant.parse("2030-01-01T00:00:00Z"), TTL);
-        cluster.foreignNames.put(
+        foreignNames.put(
                 name.toString(), new ResolvedName(IpfsPath.parse(path), TTL, List.of(name), List.of(record)));
     }
 
     private void change(String content, long sequence) {
         pointTo(content, sequence);
-        cluster.advance(TTL.plusSeconds(2));
+        cluster.run(TTL.plusSeconds(2));
     }
 
     private void follow(int keep) {
         pointTo("one", 1);
         third.call("FollowStart", "name=" + name, "keep=" + keep);
-        cluster.advance(Duration.ofSeconds(2));
+        cluster.run(Duration.ofSeconds(2));
     }
 
     private void assertLive(String content) {
@@ -75,38 +61,38 @@ class FollowingTest {
     @Test
     void onePeerPollsByTheTtlAndAnotherTakesOver() {
         follow(2);
-        cluster.lookups = 0;
-        cluster.advance(TTL.multipliedBy(4));
-        assertThat(cluster.lookups).isEqualTo(4);
+        lookups = 0;
+        cluster.run(TTL.multipliedBy(4));
+        assertThat(lookups).isEqualTo(4);
 
         first.stop();
         change("two", 2);
         change("three", 3);
         assertLive("three");
-        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"));
+        assertThat(settledPins()).containsOnlyKeys(cid("two"), cid("three"));
 
         second.call("FollowStop", "name=" + name);
         change("four", 4);
-        assertThat(cluster.pins).isEmpty();
-        cluster.skip(Duration.ofDays(8));
-        assertThat(second.records.tables()).isEmpty();
+        assertThat(settledPins()).isEmpty();
+        skip(Duration.ofDays(8));
+        assertThat(second.records().tables()).isEmpty();
     }
 
     @Test
     void theOldVersionGoesOnlyWhenANewOneIsReplicated() {
         follow(1);
-        cluster.unavailable.addAll(List.of(cid("two"), cid("three"), cid("four")));
+        cluster.content.withdrawn.addAll(List.of(cid("two"), cid("three"), cid("four")));
         change("two", 2);
         change("three", 3);
         change("four", 4);
         assertLive("one");
-        assertThat(cluster.pins).containsOnlyKeys(cid("one"), cid("two"), cid("four"));
-        assertThat(first.problems()).containsExactly("follow-failing");
+        assertThat(settledPins()).containsOnlyKeys(cid("one"), cid("two"), cid("four"));
+        assertThat(first.machine.problems()).containsExactly("follow-failing");
 
-        cluster.unavailable.remove(cid("four"));
-        cluster.advance(Duration.ofSeconds(3));
-        assertThat(cluster.pins).containsOnlyKeys(cid("four"));
-        assertThat(first.problems()).isEmpty();
+        cluster.content.withdrawn.remove(cid("four"));
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(settledPins()).containsOnlyKeys(cid("four"));
+        assertThat(first.machine.problems()).isEmpty();
     }
 
     @Test
@@ -116,7 +102,7 @@ class FollowingTest {
         first.stop();
         change("old", 6);
         assertLive("one");
-        assertThat(cluster.pins).containsOnlyKeys(cid("one"));
+        assertThat(settledPins()).containsOnlyKeys(cid("one"));
     }
 
     @Test
@@ -124,27 +110,28 @@ class FollowingTest {
         follow(3);
         third.stop();
         change("three", 3);
-        cluster.separate(third);
+        separate(third);
         pointTo("two", 2);
         third.start("");
-        cluster.advance(Duration.ofSeconds(3));
+        cluster.run(Duration.ofSeconds(3));
         assertThat(third.column("cid", "FollowList")).containsExactly(cid("two").toString());
 
-        cluster.heal();
+        cluster.partition();
+        deliver();
         assertLive("three");
     }
 
     @Test
     void aNameThatStopsResolvingKeepsItsContentAndIsAProblem() {
         follow(1);
-        cluster.foreignNames.clear();
-        cluster.advance(Duration.ofMinutes(2));
-        assertThat(cluster.pins).containsOnlyKeys(cid("one"));
-        assertThat(first.problems()).containsExactly("follow-failing");
+        foreignNames.clear();
+        cluster.run(Duration.ofMinutes(1));
+        assertThat(settledPins()).containsOnlyKeys(cid("one"));
+        assertThat(first.machine.problems()).containsExactly("follow-failing");
         assertThat(third.column("message", "FollowList")).containsExactly("no such record");
 
         pointTo("one", 1);
-        cluster.advance(Duration.ofMinutes(2));
+        cluster.run(Duration.ofMinutes(2));
         assertThat(third.column("state", "FollowList")).containsExactly("current");
     }
 
@@ -155,9 +142,9 @@ class FollowingTest {
         first.call("FollowStart", "name=" + name, "keep=1");
         first.call("FollowStart", "name=" + name, "keep=3");
         change("three", 3);
-        cluster.advance(Duration.ofMinutes(2));
+        cluster.run(Duration.ofMinutes(2));
 
-        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"));
+        assertThat(settledPins()).containsOnlyKeys(cid("two"), cid("three"));
     }
 
     @Test
@@ -165,7 +152,7 @@ class FollowingTest {
         follow(1);
         first.publish("one", "keep=1");
         first.publish("two");
-        assertThat(cluster.pins).containsKey(cid("one"));
+        assertThat(settledPins()).containsKey(cid("one"));
     }
 
     @Test
@@ -178,6 +165,6 @@ class FollowingTest {
                 .hasMessage("no such record");
         assertThatThrownBy(() -> first.call("FollowStop", "name=example.org"))
                 .hasMessageContaining("/ipns/example.org is not followed");
-        assertThat(first.records.tables()).isEmpty();
+        assertThat(first.records().tables()).isEmpty();
     }
 }

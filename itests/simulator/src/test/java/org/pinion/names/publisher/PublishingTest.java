@@ -15,43 +15,26 @@ package org.pinion.names.publisher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.pinion.names.publisher.SimulatedCluster.cid;
+import static org.pinion.itests.simulator.SimulatedCluster.await;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.cluster.PinClaims;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.records.ClusterRecord;
 
 /** Publishing, keeping versions and rolling back, also when something fails. */
-class PublishingTest {
-    private final SimulatedCluster cluster;
-    private final SimulatedPeer first;
-    private final SimulatedPeer second;
-    private final SimulatedPeer third;
-
-    PublishingTest(@TempDir Path folder) {
-        cluster = new SimulatedCluster(3, folder);
-        first = cluster.peer(0);
-        second = cluster.peer(1);
-        third = cluster.peer(2);
-    }
-
-    private void assertLiveEverywhere(String content, @Nullable Object path) {
-        for (SimulatedPeer peer : cluster.reachableFrom(second)) {
+class PublishingTest extends NamesFixture {
+    private void assertLiveEverywhere(String content, Object path) {
+        for (Peer peer : peers.stream().filter(one -> one.machine.isUp()).toList()) {
             assertThat(peer.target()).contains("/ipfs/" + cid(content));
             assertThat(peer.record(path).value())
                     .asString(StandardCharsets.UTF_8)
@@ -62,16 +45,16 @@ class PublishingTest {
     @Test
     void theNameSwitchesOnlyWhenTheContentIsReplicated() {
         Object path = second.publish("one").get("path");
-        cluster.unavailable.add(cid("two"));
+        cluster.content.withdrawn.add(cid("two"));
         Cursor<?> publish = third.begin("two");
         assertThat(publish.next()).asString().contains("0 of 3 required copies");
-        cluster.advance(Duration.ofSeconds(5));
+        cluster.run(Duration.ofSeconds(5));
         assertLiveEverywhere("one", path);
 
-        cluster.unavailable.clear();
+        cluster.content.withdrawn.clear();
         assertThat(third.finish(publish).get("path")).isEqualTo(path);
         assertLiveEverywhere("two", path);
-        assertThat(cluster.sent)
+        assertThat(sent)
                 .last()
                 .extracting(IpnsRecord::sequence)
                 .isEqualTo(first.record(path).sequence());
@@ -81,37 +64,40 @@ class PublishingTest {
     void aDeadPeerDelaysOnlyAPinThatNeedsIt() {
         third.stop();
         assertThat(first.publish("one").get("required")).isEqualTo(2);
+        third.start("");
+        awaitPings();
+        // Its metrics outlive it, so it is still allocated.
+        third.machine.kill();
         assertThatThrownBy(() -> first.publish("two", "replication-min=3", "replication-max=3", "wait-timeout=3s"))
                 .hasMessageContaining("blog was not changed")
                 .hasMessageContaining("2 of 3 required copies");
-        assertThat(cluster.pins).containsOnlyKeys(cid("one"));
+        assertThat(settledPins()).containsOnlyKeys(cid("one"));
         assertThat(first.column("state", "NameHistory", "name=blog")).containsExactly("failed", "live");
     }
 
     @Test
     void aClientOrPeerThatDiesLeavesNothingBehind() {
-        cluster.unavailable.addAll(List.of(cid("one"), cid("two")));
+        cluster.content.withdrawn.addAll(List.of(cid("one"), cid("two")));
         try (Cursor<?> interrupted = second.begin("one")) {
             interrupted.next();
         }
         third.begin("two", "wait-timeout=10m").next();
         third.stop();
-        cluster.unavailable.clear();
-        cluster.advance(Duration.ofSeconds(5));
-        assertThat(cluster.pins).containsOnlyKeys(cid("two"));
+        cluster.content.withdrawn.clear();
+        assertThat(settledPins()).containsOnlyKeys(cid("two"));
 
-        cluster.skip(Duration.ofMinutes(11));
-        assertThat(cluster.pins).isEmpty();
+        skip(Duration.ofMinutes(11));
+        assertThat(settledPins()).isEmpty();
         assertThat(first.column("name", "NameList")).isEmpty();
-        cluster.skip(Duration.ofDays(8));
-        assertThat(first.records.tables()).isEmpty();
+        skip(Duration.ofDays(8));
+        assertThat(first.records().tables()).isEmpty();
     }
 
     @Test
     void theLastVersionsStayAndRollbacksGoFurtherBack() {
         Object path = first.publish("one", "keep=3").get("path");
         Stream.of("two", "three", "four").forEach(second::publish);
-        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"), cid("four"));
+        assertThat(settledPins()).containsOnlyKeys(cid("two"), cid("three"), cid("four"));
         long before = first.record(path).sequence();
 
         third.finish(third.call("NameRollback", "name=blog"));
@@ -128,41 +114,42 @@ class PublishingTest {
 
     @Test
     void aVersionThatSomethingElseWantsStaysPinned() {
-        Pin own = Pin.of(
-                cid("own"),
-                PinOptions.builder().name("mine").replication(-1, -1).build());
-        cluster.pins.put(own.cid(), own);
+        first.machine.operator().pin(Pin.of(cid("own"), PinOptions.builder().name("mine").build()));
+        Pin own = first.machine.pin(cid("own")).orElseThrow();
         first.publish("own", "keep=1");
         first.publish("shared");
         second.publish("shared", "name=docs");
         first.publish("new");
-        assertThat(cluster.pins)
+        assertThat(settledPins())
                 .containsOnlyKeys(cid("own"), cid("shared"), cid("new"))
                 .containsValue(own);
 
         third.call("NameRemove", "name=docs");
-        assertThat(cluster.pins).containsOnlyKeys(cid("own"), cid("new"));
+        assertThat(settledPins()).containsOnlyKeys(cid("own"), cid("new"));
     }
 
     @Test
     void aLiveVersionIsClaimedAndComesBackOnItsHolders() {
-        first.publish("one", "replication-min=1", "replication-max=1", "holder=" + third.id);
+        first.publish("one", "replication-min=1", "replication-max=1", "holder=" + third.machine.id);
         first.publish("two");
-        assertThat(second.all(PinClaims.class).get(0).claim(cid("two")).orElseThrow())
-                .contains("name rm blog");
-        assertThat(cluster.unpin(cid("two")).allocations()).containsExactly(third.id);
-        assertThat(cluster.pins.get(cid("two"))).extracting(Pin::allocations).isEqualTo(List.of(third.id));
+        assertThatThrownBy(() -> second.machine.operator().unpin(cid("two"))).hasMessageContaining("name rm blog");
+        Pin live = second.machine.pin(cid("two")).orElseThrow();
+        assertThat(live.allocations()).containsExactly(third.machine.id);
+
+        // A peer of IPFS Cluster unpins without checking for claims.
+        await(second.machine.get(Consensus.class).logUnpin(live));
+        assertThat(settledPins().get(cid("two"))).extracting(Pin::allocations).isEqualTo(List.of(third.machine.id));
     }
 
     @Test
     void aHigherLimitDoesNotBringBackReleasedVersions() {
         first.publish("one", "keep=1");
         first.publish("two");
-        cluster.unavailable.add(cid("one"));
+        cluster.content.withdrawn.add(cid("one"));
         first.publish("three", "keep=5");
-        cluster.advance(Duration.ofMinutes(2));
+        cluster.run(Duration.ofMinutes(2));
 
-        assertThat(cluster.pins).containsOnlyKeys(cid("two"), cid("three"));
+        assertThat(settledPins()).containsOnlyKeys(cid("two"), cid("three"));
         assertThat(second.column("state", "NameHistory", "name=blog")).containsExactly("live", "kept", "released");
     }
 
@@ -172,9 +159,9 @@ class PublishingTest {
         long before = first.record(path).sequence();
         second.call("NameRemove", "name=blog");
         assertThat(third.target()).isEmpty();
-        assertThat(cluster.pins).isEmpty();
+        assertThat(settledPins()).isEmpty();
 
-        third.executors.setClock(Duration.ofHours(-1));
+        third.machine.clockOffset = Duration.ofHours(-1);
         third.publish("two");
         assertLiveEverywhere("two", path);
         assertThat(first.record(path).sequence()).isGreaterThan(before);
@@ -182,13 +169,13 @@ class PublishingTest {
 
     @Test
     void firstPublishesOnBothSidesOfAPartitionKeepBothAddresses() {
-        cluster.separate(third);
+        separate(third);
         Object older = third.publish("one").get("path");
         Object newer = first.publish("two").get("path");
         assertThat(newer).isNotEqualTo(older);
 
-        cluster.heal();
-        cluster.advance(Duration.ofSeconds(3));
+        cluster.partition();
+        cluster.run(Duration.ofSeconds(3));
         assertLiveEverywhere("two", older);
         assertLiveEverywhere("two", newer);
         assertThat(second.field("path", "NameGet", "name=blog")).isEqualTo(older);
@@ -198,21 +185,24 @@ class PublishingTest {
     @Test
     void publishesAtTheSameInstantInAPartitionNeverShareASequence() {
         Object path = first.publish("one").get("path");
-        cluster.separate(third);
-        try (Cursor<?> left = first.begin("left");
-                Cursor<?> right = third.begin("right")) {
+        // With their clocks behind the last sequence, both sides continue in the millisecond after it.
+        skip(Duration.ofHours(-1));
+        separate(third);
+        try (Cursor<?> left = first.prepare("left");
+                Cursor<?> right = third.prepare("right")) {
             left.next();
             right.next();
         }
-        cluster.skip(Duration.ofHours(5));
+        assertThat(first.record(path).sequence()).isNotEqualTo(third.record(path).sequence());
+        skip(Duration.ofHours(6));
         long highest =
                 Math.max(first.record(path).sequence(), third.record(path).sequence());
 
-        cluster.heal();
-        cluster.advance(Duration.ofSeconds(3));
-        assertThat(cluster.peers.stream().map(SimulatedPeer::target).distinct()).hasSize(1);
-        assertThat(cluster.peers).allMatch(peer -> peer.record(path).sequence() >= highest);
-        assertThat(cluster.pins).containsOnlyKeys(cid("one"), cid("left"), cid("right"));
+        cluster.partition();
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(peers.stream().map(Peer::target).distinct()).hasSize(1);
+        assertThat(peers).allMatch(peer -> peer.record(path).sequence() >= highest);
+        assertThat(settledPins()).containsOnlyKeys(cid("one"), cid("left"), cid("right"));
         assertThat(second.column("cid", "NameHistory", "name=blog"))
                 .contains(cid("left").toString(), cid("right").toString());
     }
@@ -221,13 +211,13 @@ class PublishingTest {
     void onePeerRepublishesAndAnotherTakesOver() {
         Object path = first.publish("one").get("path");
         IpnsRecord original = second.record(path);
-        assertThat(cluster.sent).hasSize(1);
+        assertThat(sent).hasSize(1);
         first.stop();
 
-        cluster.skip(Duration.ofHours(47));
-        cluster.sent.clear();
-        cluster.skip(Duration.ofHours(5));
-        assertThat(cluster.sent).singleElement().satisfies(renewed -> {
+        skip(Duration.ofHours(47));
+        sent.clear();
+        skip(Duration.ofHours(5));
+        assertThat(sent).singleElement().satisfies(renewed -> {
             assertThat(renewed.sequence()).isEqualTo(original.sequence());
             assertThat(renewed.validUntil()).isAfter(original.validUntil().plus(Duration.ofHours(50)));
         });
@@ -279,17 +269,14 @@ class PublishingTest {
                 .forEach((parameter, error) -> assertThatThrownBy(() -> first.publish("one", parameter))
                         .hasMessageContaining(error));
         assertThatThrownBy(() -> first.call("NameRemove", "name=blog")).hasMessageContaining("does not publish blog");
-        assertThat(first.records.tables()).isEmpty();
-        assertThat(cluster.pins).isEmpty();
+        assertThat(first.records().tables()).isEmpty();
+        assertThat(settledPins()).isEmpty();
     }
 
     @Test
     void aMalformedRecordDoesNotHideTheName() {
         Object path = first.publish("one").get("path");
-        cluster.write(
-                first, "names", "blog version x", Optional.of(new ClusterRecord("names", "blog version x", new byte[] {
-                    1, 2
-                })));
+        putRecord("names", "blog version x", new byte[] {1, 2});
         assertLiveEverywhere("one", path);
     }
 }
