@@ -13,6 +13,7 @@
  */
 package org.pinion.itests.simulator;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,13 +27,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.platform.commons.support.ReflectionSupport;
+import org.osgi.framework.Constants;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.health.Problem;
@@ -119,6 +126,38 @@ public final class SimulatedPeer {
     /** A service of its process. */
     public <T> T get(Class<T> type) {
         return process().parts.of(type).get();
+    }
+
+    /** Replaces one method of a service until the process ends. */
+    public <T> void override(Class<T> type, String name, Function<Object[], ?> replacement) {
+        T real = get(type);
+        T changed = type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> method.getName().equals(name)
+                        ? replacement.apply(arguments)
+                        : ReflectionSupport.invokeMethod(method, real, arguments)));
+        process().services.add(type, () -> changed, Map.of(Constants.SERVICE_RANKING, 1));
+    }
+
+    /** Counts from now on how often one bundle lists the pin set. */
+    public AtomicLong countScans(Feature feature) {
+        String bundle = process().component(feature).getClass().getPackageName();
+        PinState real = get(PinState.class);
+        AtomicLong scans = new AtomicLong();
+        override(PinState.class, "list", after -> {
+            if (Stream.of(Thread.currentThread().getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().startsWith(bundle))) {
+                scans.incrementAndGet();
+            }
+            return real.list((Cid) after[0]);
+        });
+        return scans;
+    }
+
+    /** Writes a pin with exactly its allocations, as a peer of IPFS Cluster can. */
+    public void write(Pin pin) {
+        SimulatedCluster.await(get(Consensus.class).logPin(pin));
     }
 
     /** The pin in its pin set. */

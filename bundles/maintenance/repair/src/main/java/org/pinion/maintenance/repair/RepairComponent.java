@@ -21,8 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -93,25 +91,15 @@ public final class RepairComponent {
             Map<String, Object> section,
             @Reference Executors executors,
             @Reference Secrets secrets) {
-        this(context, section, executors, secrets.peerId(), null);
-    }
-
-    /** {@code pause} replaces the wait between two polls of a command, for a simulated clock. */
-    RepairComponent(
-            BundleContext context,
-            Map<String, Object> section,
-            Executors executors,
-            PeerId self,
-            @Nullable Consumer<Duration> pause) {
         this.context = context;
         settings = RepairSettings.of(section);
         parts = new Parts(context);
         timers = executors.lane("maintenance.repair.commands", MAX_WAITING_COMMANDS);
-        RepairParts others = new RepairParts(self, executors, parts);
+        RepairParts others = new RepairParts(secrets.peerId(), executors, parts);
         states = new PeerStates(others);
         controller = new RepairController(others, states, () -> settings, () -> sources);
         StatusDocuments documents = new StatusDocuments(others, states, controller);
-        commands = new RepairCommands(others, states, controller, documents, pause == null ? this::pause : pause);
+        commands = new RepairCommands(others, states, controller, documents, this::pause);
         Evacuations evacuations = new Evacuations(others, states, controller, documents);
         RepairHealth health = new RepairHealth(others, controller);
         List<Endpoint> endpoints = RepairEndpoints.of(commands);

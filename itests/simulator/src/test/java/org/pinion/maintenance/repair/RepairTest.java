@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +28,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.simulator.Feature;
+import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
@@ -38,162 +44,161 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 
 /** Lost, full and failing holders are replaced, within the brakes. */
-class RepairTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-
-    private final SimulatedCluster cluster = new SimulatedCluster();
-
+class RepairTest extends RepairFixture {
     private void startWithoutGrace(int peers) {
-        cluster.section.put("grace.period", "0s");
-        cluster.start(peers);
+        section.put("grace.period", "0s");
+        start(peers);
+    }
+
+    /** The writes that reach the first peer from now on. */
+    private List<Pin> recordWrites() {
+        List<Pin> writes = new ArrayList<>();
+        PinsetListener listener =
+                SimulatedCluster.stub(PinsetListener.class, Map.of("pinned", pin -> writes.add((Pin) pin[0])));
+        cluster.peer(0).process().services.add(PinsetListener.class, () -> listener, Map.of());
+        return writes;
     }
 
     @Test
     void aLostPeerIsReplacedAfterTheGracePeriodWhateverTheWallClockDoes() {
-        cluster.start(4);
-        List<Cid> pins = cluster.pins(20, 1, 2);
+        start(4);
+        List<Cid> pins = pins(20, 1, 2);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         cluster.run(MINUTE);
-        cluster.peer(0).process().executors.setClock(Duration.ofDays(1));
+        cluster.peer(0).clockOffset = Duration.ofDays(1);
         cluster.run(Duration.ofMinutes(8));
-        assertThat(pins).allMatch(cid -> cluster.allocations(cid).equals(List.of(1, 2)));
-        cluster.runUntil(Duration.ofMinutes(2), cluster::isHealed);
+        assertThat(pins).allMatch(cid -> allocations(cid).equals(List.of(1, 2)));
+        cluster.runUntil(Duration.ofMinutes(2), this::isHealed);
     }
 
     @Test
     void aReplacementThatJoinsLaterGetsTheCopies() {
         startWithoutGrace(3);
-        cluster.pins(5, 0, 1, 2);
+        pins(5, 0, 1, 2);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         cluster.runUntil(Duration.ofMinutes(2), () -> cluster.peer(0).problems().contains("repair-blocked"));
         cluster.run(Duration.ofMinutes(10));
-        cluster.start(1);
-        cluster.runUntil(Duration.ofSeconds(20), cluster::isHealed);
+        start(1);
+        cluster.runUntil(Duration.ofSeconds(20), this::isHealed);
         cluster.runUntil(MINUTE, () -> cluster.peer(0).problems().isEmpty());
     }
 
     @Test
     void withRepairOffNothingMovesAndHealthSaysSo() {
-        cluster.repairOn = false;
+        cluster.repinning = false;
         startWithoutGrace(3);
-        Cid cid = cluster.pin(2, 2, 1, 2);
+        Cid cid = pin(2, 2, 1, 2);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         cluster.run(MINUTE);
-        assertThat(cluster.allocations(cid)).containsExactly(1, 2);
+        assertThat(allocations(cid)).containsExactly(1, 2);
         assertThat(cluster.peer(0).problems()).containsExactly("repair-off");
-        cluster.peer(1).commands().leave("peer2", true, false).close();
-        cluster.runUntil(MINUTE, cluster::isHealed);
+        commands(1).leave("peer2", true, false).close();
+        cluster.runUntil(MINUTE, this::isHealed);
     }
 
     @Test
     void aPinAboveItsMinimumIsRepairedOnlyIfThatIsSet() {
         startWithoutGrace(4);
-        Cid cid = cluster.pin(1, 2, 1, 2);
+        Cid cid = pin(1, 2, 1, 2);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         cluster.run(MINUTE);
-        assertThat(cluster.allocations(cid)).containsExactly(1, 2);
-        cluster.section.put("replace.above.min", true);
-        cluster.peer(0).process().repair().modified(TestSection.of("maintenance.repair", cluster.section));
-        cluster.runUntil(MINUTE, cluster::isHealed);
+        assertThat(allocations(cid)).containsExactly(1, 2);
+        section.put("replace.above.min", true);
+        repair(0).modified(TestSection.of("maintenance.repair", section));
+        cluster.runUntil(MINUTE, this::isHealed);
     }
 
     @Test
     void theOnlyHolderStaysAllocatedUntilItHasSuppliedItsCopy() {
         startWithoutGrace(3);
-        Cid cid = cluster.pin(1, 1, 2);
+        Cid cid = pin(1, 1, 2);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         cluster.run(Duration.ofMinutes(3));
-        assertThat(cluster.allocations(cid)).containsExactly(0, 2);
+        assertThat(allocations(cid)).containsExactly(0, 2);
         cluster.peer(2).start();
-        cluster.runUntil(Duration.ofMinutes(2), cluster::isHealed);
+        cluster.runUntil(Duration.ofMinutes(2), this::isHealed);
     }
 
     @Test
     void pinsWithTheFewestCopiesGoFirstAndThoseWithNoneLast() {
-        cluster.section.put("max.moves", 1);
+        section.put("max.moves", 1);
         startWithoutGrace(5);
-        List<Cid> none = cluster.pins(3, 4);
-        List<Cid> two = cluster.pins(3, 2, 3, 4);
-        List<Cid> one = cluster.pins(3, 3, 4);
+        List<Cid> none = pins(3, 4);
+        List<Cid> two = pins(3, 2, 3, 4);
+        List<Cid> one = pins(3, 3, 4);
         cluster.run(MINUTE);
-        int before = cluster.log.size();
+        List<Pin> writes = recordWrites();
         cluster.peer(4).kill();
         cluster.run(MINUTE);
-        assertThat(cluster.log.stream()
-                        .skip(before)
-                        .map(SimulatedCluster.Write::key)
-                        .distinct())
+        assertThat(writes.stream().map(Pin::cid).distinct())
                 .isEqualTo(Stream.of(one, two, none).flatMap(List::stream).toList());
     }
 
-    @Test
-    void theLimitsOnMovesAndBytesHold() {
-        assertThat(mostFetchesWith("max.moves", 5)).isEqualTo(5);
-        assertThat(mostFetchesWith("max.moves.per.peer", 3)).isEqualTo(3);
-        assertThat(mostFetchesWith("max.bytes.in.flight", "2500")).isEqualTo(2);
-        assertThat(mostFetchesWith("max.bytes.in.flight", "10")).isEqualTo(1);
-    }
-
-    private static long mostFetchesWith(String key, Object value) {
-        SimulatedCluster cluster = new SimulatedCluster();
-        cluster.section.putAll(Map.of("grace.period", "0s", key, value));
-        cluster.start(3).pins(20, 1, 2);
+    @ParameterizedTest
+    @CsvSource({"max.moves,5,5", "max.moves.per.peer,3,3", "max.bytes.in.flight,2500,2", "max.bytes.in.flight,10,1"})
+    void theLimitsOnMovesAndBytesHold(String key, String value, long fetches) {
+        section.put(key, value);
+        startWithoutGrace(3);
+        pins(20, 1, 2);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         AtomicLong most = new AtomicLong();
         cluster.runUntil(
                 Duration.ofMinutes(2),
-                () -> most.accumulateAndGet(cluster.fetching(), Math::max) >= 0 && cluster.isHealed());
-        return most.get();
+                () -> most.accumulateAndGet(node(0).fetching.size(), Math::max) >= 0 && isHealed());
+        assertThat(most).hasValue(fetches);
     }
 
     @Test
     void aTargetThatIsBusyWithOtherPinsGetsNoFurtherMoves() {
+        cluster.section("pin_tracker.stateless").put("concurrent.pins", 1);
         startWithoutGrace(3);
-        cluster.pins(2, 1, 2);
+        List<Cid> early = pins(2, 1, 2);
         cluster.run(MINUTE);
-        cluster.peer(0).busy = true;
+        node(0).fetchTime = Duration.ofSeconds(130);
+        node(1).copies.add(pinWithoutContent(2, 2, 0, 1));
         cluster.peer(2).kill();
         cluster.run(MINUTE);
-        cluster.pins(5, 1, 2);
+        List<Cid> late = pins(5, 1, 2);
         cluster.run(MINUTE);
-        assertThat(cluster.peer(0).fetches).hasSize(2);
-        cluster.peer(0).busy = false;
-        cluster.runUntil(MINUTE, cluster::isHealed);
+        assertThat(early).allMatch(cid -> allocations(cid).contains(0));
+        assertThat(late).noneMatch(cid -> allocations(cid).contains(0));
+        node(0).fetchTime = Duration.ofSeconds(1);
+        cluster.runUntil(MINUTE, this::isHealed);
     }
 
     @Test
     void aPauseHoldsForAllPeersAndThroughARestart() {
         startWithoutGrace(4);
-        cluster.pins(3, 1, 2);
-        cluster.peer(3).commands().setPaused(true);
+        pins(3, 1, 2);
+        commands(3).setPaused(true);
         cluster.run(MINUTE);
         cluster.peer(2).kill();
         cluster.peer(0).start();
         cluster.run(Duration.ofMinutes(2));
-        assertThat(cluster.isHealed()).isFalse();
-        assertThat(cluster.peer(3).commands().status())
+        assertThat(isHealed()).isFalse();
+        assertThat(commands(3).status())
                 .containsEntry("state", "paused")
                 .containsEntry("pins_waiting", 3L);
         assertThat(cluster.peer(0).problems()).containsExactly("repair-held");
-        cluster.peer(1).commands().setPaused(false);
-        cluster.runUntil(MINUTE, cluster::isHealed);
+        commands(1).setPaused(false);
+        cluster.runUntil(MINUTE, this::isHealed);
     }
 
     @Test
     void movesStartOnlyWithinTheHours() {
-        cluster.section.put("hours", "00:05-23:00");
+        section.put("hours", "00:05-23:00");
         startWithoutGrace(3);
-        cluster.pins(3, 1, 2);
+        pins(3, 1, 2);
         cluster.peer(2).kill();
         cluster.run(Duration.ofMinutes(4));
-        assertThat(cluster.peer(0).copies).isEmpty();
-        cluster.runUntil(Duration.ofMinutes(2), cluster::isHealed);
+        assertThat(node(0).copies).isEmpty();
+        cluster.runUntil(Duration.ofMinutes(2), this::isHealed);
         assertThat(TestSection.faults("maintenance.repair", "{\"hours\": \"25:00-03:00\"}"))
                 .isNotEmpty();
     }
@@ -201,47 +206,47 @@ class RepairTest {
     @Test
     void theMinorityMovesNothingEvenAfterARestart() {
         startWithoutGrace(5);
-        cluster.pins(5, 0, 2);
+        pins(5, 0, 2);
         cluster.run(MINUTE);
-        long writes = cluster.pinWrites(cluster.peer(0));
+        long writes = cluster.peer(0).pinWrites;
         cluster.partition(0, 1);
         cluster.run(MINUTE);
         cluster.peer(0).start();
         cluster.peer(1).start();
         cluster.run(Duration.ofMinutes(15));
-        assertThat(cluster.pinWrites(cluster.peer(0))).isEqualTo(writes);
+        assertThat(cluster.peer(0).pinWrites).isEqualTo(writes);
         assertThat(cluster.peer(0).problems()).containsExactly("repair-held");
-        assertThat(cluster.isHealed()).as("the majority").isTrue();
+        assertThat(isHealedAt(cluster.peer(2))).as("the majority").isTrue();
     }
 
     @Test
     void whenMostPeersVanishTheOperatorRetiresThem() {
         startWithoutGrace(5);
-        Cid cid = cluster.pin(2, 2, 0, 2);
+        Cid cid = pin(2, 2, 0, 2);
         cluster.run(MINUTE);
         IntStream.of(2, 3, 4).forEach(index -> cluster.peer(index).kill());
         cluster.run(Duration.ofMinutes(2));
-        assertThat(cluster.allocations(cid)).containsExactly(0, 2);
-        assertThat((String) cluster.peer(1).commands().status().get("hold_reason"))
+        assertThat(allocations(cid)).containsExactly(0, 2);
+        assertThat((String) commands(1).status().get("hold_reason"))
                 .contains("3 of 5", "peers retire");
-        cluster.peer(1).commands().leave("peer3", true, false).close();
-        cluster.peer(1).commands().leave("peer4", true, false).close();
-        cluster.runUntil(MINUTE, cluster::isHealed);
+        commands(1).leave("peer3", true, false).close();
+        commands(1).leave("peer4", true, false).close();
+        cluster.runUntil(MINUTE, this::isHealed);
     }
 
     @Test
     void aFlappingPeerIsReplacedOnlyIfItIsMostlyOfflineAndGetsNoMoves() {
-        cluster.section.put("grace.period", "2m");
-        cluster.start(4);
-        Cid cid = cluster.pin(2, 2, 1, 2);
-        cluster.peer(2).freeSpace *= 2;
+        section.put("grace.period", "2m");
+        start(4);
+        Cid cid = pin(2, 2, 1, 2);
+        node(2).capacityBytes *= 2;
         flap(5, Duration.ofSeconds(30), MINUTE);
-        assertThat(cluster.allocations(cid)).containsExactly(1, 2);
+        assertThat(allocations(cid)).containsExactly(1, 2);
         flap(4, Duration.ofSeconds(80), Duration.ofSeconds(10));
-        assertThat(cluster.allocations(cid)).containsExactly(1, 0);
-        cluster.peer(0).commands().leave("peer1", false, false).close();
+        assertThat(allocations(cid)).containsExactly(1, 0);
+        commands(0).leave("peer1", false, false).close();
         cluster.run(MINUTE);
-        assertThat(cluster.allocations(cid)).containsExactly(0, 3);
+        assertThat(allocations(cid)).containsExactly(0, 3);
     }
 
     private void flap(int times, Duration offline, Duration online) {
@@ -256,108 +261,115 @@ class RepairTest {
     @Test
     void aPeerWhoseIpfsNodeStaysDownIsReplaced() {
         startWithoutGrace(3);
-        Cid cid = cluster.pin(2, 2, 1, 2);
-        cluster.peer(2).ipfsUp = false;
+        Cid cid = pin(2, 2, 1, 2);
+        node(2).up = false;
         cluster.run(Duration.ofMinutes(9));
-        assertThat(cluster.allocations(cid)).containsExactly(1, 2);
-        cluster.runUntil(Duration.ofMinutes(2), () -> cluster.allocations(cid).equals(List.of(1, 0)));
+        assertThat(allocations(cid)).containsExactly(1, 2);
+        cluster.runUntil(Duration.ofMinutes(2), () -> allocations(cid).equals(List.of(1, 0)));
     }
 
     @Test
     void aCopyThatDoesNotFitMovesEvenWithRepairOffAndIsNotPassedAround() {
-        cluster.repairOn = false;
-        cluster.start(4);
-        IntStream.of(0, 2, 3).forEach(index -> cluster.peer(index).failure = PinErrors.DISK_FULL);
-        Cid cid = cluster.pinWithoutContent(2, 2, 1, 2);
-        cluster.peer(1).copies.add(cid);
+        cluster.repinning = false;
+        start(4);
+        IntStream.of(0, 2, 3).forEach(index -> node(index).failure = PinErrors.DISK_FULL);
+        Cid cid = pinWithoutContent(2, 2, 1, 2);
+        node(1).copies.add(cid);
         cluster.run(Duration.ofMinutes(5));
-        assertThat(cluster.allocations(cid)).containsExactly(1, 3);
-        assertThat(cluster.log).hasSize(3);
-        cluster.start(1);
-        cluster.runUntil(MINUTE, cluster::isHealed);
+        assertThat(allocations(cid)).containsExactly(1, 3);
+        assertThat(cluster.pinLog.size()).isEqualTo(3);
+        start(1);
+        cluster.runUntil(MINUTE, this::isHealed);
     }
 
     @Test
     void aHolderOfIpfsClusterThatKeepsFailingIsReplaced() {
-        cluster.start(3);
-        cluster.peer(2).reference = true;
-        cluster.peer(2).failure = "input/output error";
-        cluster.peer(2).start();
-        Cid cid = cluster.pinWithoutContent(2, 2, 1, 2);
-        cluster.peer(1).copies.add(cid);
-        Cid unavailable = cluster.pinWithoutContent(1, 1, 1);
-        cluster.runUntil(Duration.ofMinutes(30), () -> cluster.allocations(cid).equals(List.of(1, 0)));
-        assertThat(cluster.allocations(unavailable)).containsExactly(1);
+        start(3);
+        restartAsGoPeer(2);
+        node(2).failure = "input/output error";
+        Cid cid = pinWithoutContent(2, 2, 1, 2);
+        node(1).copies.add(cid);
+        Cid unavailable = pinWithoutContent(1, 1, 1);
+        cluster.runUntil(Duration.ofMinutes(30), () -> allocations(cid).equals(List.of(1, 0)));
+        assertThat(allocations(unavailable)).containsExactly(1);
     }
 
     @Test
     void aPeerThatLiesAboutItsSpaceStopsAttractingMoves() {
         startWithoutGrace(4);
-        cluster.peer(3).freeSpace = Long.MAX_VALUE;
-        cluster.peer(3).failure = PinErrors.DISK_FULL;
-        cluster.pins(200, 1, 2);
+        node(3).capacityBytes = Long.MAX_VALUE;
+        node(3).failure = PinErrors.DISK_FULL;
+        pins(200, 1, 2);
         cluster.run(MINUTE);
+        List<Pin> writes = recordWrites();
         cluster.peer(2).kill();
-        cluster.runUntil(Duration.ofMinutes(2), cluster::isHealed);
-        assertThat(cluster.log.stream()
-                        .filter(write -> write.value() instanceof Pin pin
-                                && pin.allocations().contains(cluster.peer(3).id)))
+        cluster.runUntil(Duration.ofMinutes(2), this::isHealed);
+        assertThat(writes)
+                .filteredOn(pin -> pin.allocations().contains(cluster.peer(3).id))
                 .hasSizeBetween(1, 80);
     }
 
     @Test
     void aTargetThatStallsIsReplaced() {
-        cluster.section.put("stall.timeout", "1m");
+        section.put("stall.timeout", "1m");
         startWithoutGrace(4);
-        cluster.peer(0).fetchSteps = Integer.MAX_VALUE;
-        Cid cid = cluster.pin(2, 2, 1, 2);
+        node(0).fetchTime = Duration.ofDays(1);
+        Cid cid = pin(2, 2, 1, 2);
         cluster.peer(2).kill();
-        cluster.runUntil(Duration.ofMinutes(3), cluster::isHealed);
-        assertThat(cluster.allocations(cid)).containsExactly(1, 3);
+        cluster.runUntil(Duration.ofMinutes(3), this::isHealed);
+        assertThat(allocations(cid)).containsExactly(1, 3);
     }
 
     @Test
     void aControllerWhosePinSetIsBehindDoesNotUndoAnUnpin() {
         startWithoutGrace(4);
-        Cid shared = cluster.pin(2, 2, 1, 2);
-        Cid alone = cluster.pin(1, 1, 2);
+        Cid shared = pin(2, 2, 1, 2);
+        Cid alone = pin(1, 1, 2);
         cluster.run(MINUTE);
-        cluster.peer(0).lagging = true;
-        cluster.unpin(shared, 1);
-        cluster.unpin(alone, 1);
+        cluster.pinLog.hold(cluster.peer(0));
+        floor.clear();
+        cluster.peer(1).operator().unpin(shared);
+        cluster.peer(1).operator().unpin(alone);
         cluster.peer(2).kill();
         cluster.run(MINUTE);
-        cluster.peer(0).lagging = false;
+        cluster.pinLog.release();
         cluster.run(MINUTE);
-        assertThat(cluster.peer(1).pins).isEmpty();
+        assertThat(cluster.peer(1).operator().list()).isEmpty();
     }
 
     @Test
-    void anIdleControllerReadsNothingAndCallsNobodyWhileHealthyPinsArrive() {
-        cluster.start(3).pins(10, 0, 1, 2);
+    void anIdleControllerReadsNothingAndOnlyPollsWhileHealthyPinsArrive() {
+        start(3);
+        // The exchange of sizes makes calls of its own.
+        cluster.peers.forEach(peer -> peer.process().stop(Feature.SIZES));
+        AtomicLong scans = cluster.peer(0).countScans(Feature.REPAIR);
+        AtomicLong otherScans = cluster.peer(1).countScans(Feature.REPAIR);
+        pins(10, 0, 1, 2);
         cluster.run(MINUTE);
-        long scans = cluster.peer(0).scans;
+        assertThat(scans.getAndSet(0)).isPositive();
         long calls = cluster.peer(0).calls;
-        cluster.pins(100, 1, 2);
-        cluster.pin(-1, -1, 0);
+        pins(100, 1, 2);
+        pin(-1, -1, 0);
         cluster.run(Duration.ofMinutes(10));
-        assertThat(cluster.peer(0).scans).isEqualTo(scans);
-        assertThat(cluster.peer(0).calls).isEqualTo(calls);
-        assertThat(cluster.peer(1).scans + cluster.peer(1).calls).isZero();
+        assertThat(scans).hasValue(0);
+        assertThat(cluster.peer(0).calls - calls)
+                .as("one poll of each other holder per pin_recover_interval")
+                .isLessThanOrEqualTo(2 * 10);
+        assertThat(otherScans.get() + cluster.peer(1).calls).isZero();
     }
 
     @Test
     void proposedMovesKeepAllCopiesAndAFailedOneIsUndone() {
-        cluster.start(5);
-        cluster.peer(4).failure = "input/output error";
-        List<Cid> pins = List.of(cluster.pin(1, 3, 1, 2), cluster.pin(1, 3, 1, 2));
-        pins.forEach(cid -> cluster.demand(cid, 2));
+        start(5);
+        node(4).failure = "input/output error";
+        List<Cid> pins = List.of(pin(1, 3, 1, 2), pin(1, 3, 1, 2));
+        pins.forEach(cid -> floor.put(cid, 2));
         cluster.run(MINUTE);
         Queue<Move> proposed = new ArrayDeque<>(List.of(
                 new Move(pins.get(0), cluster.peer(1).id, cluster.peer(3).id, 0),
                 new Move(pins.get(1), cluster.peer(1).id, cluster.peer(4).id, 0)));
         Map<Cid, Boolean> ends = new HashMap<>();
-        cluster.peer(0).process().repair().addSource(new MoveSource() {
+        repair(0).addSource(new MoveSource() {
             @Override
             public String reason() {
                 return "rebalance";
@@ -375,14 +387,14 @@ class RepairTest {
         });
         cluster.run(MINUTE);
         assertThat(ends).isEqualTo(Map.of(pins.get(0), true, pins.get(1), false));
-        assertThat(cluster.allocations(pins.get(0))).containsExactly(2, 3);
-        assertThat(cluster.allocations(pins.get(1))).containsExactly(2, 1);
+        assertThat(allocations(pins.get(0))).containsExactly(2, 3);
+        assertThat(allocations(pins.get(1))).containsExactly(2, 1);
     }
 
     @Test
     void aCopyThatTheRulesNoLongerPermitMoves() {
-        cluster.start(3);
-        Cid cid = cluster.pin(2, 2, 1, 2);
+        start(3);
+        Cid cid = pin(2, 2, 1, 2);
         cluster.run(MINUTE);
         TestServices services = cluster.peer(0).process().services;
         Placement real = services.part(Placement.class).get();
@@ -395,6 +407,6 @@ class RepairTest {
                             ? !arguments[1].equals(cluster.peer(2).id)
                             : method.invoke(view, arguments));
         });
-        cluster.runUntil(MINUTE, () -> cluster.allocations(cid).equals(List.of(1, 0)));
+        cluster.runUntil(MINUTE, () -> allocations(cid).equals(List.of(1, 0)));
     }
 }

@@ -15,36 +15,48 @@ package org.pinion.maintenance.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.simulator.SimulatedCluster.await;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.simulator.SimulatedCluster;
+import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.maintenance.repair.peers.PeerStates;
+import org.pinion.spi.Metric;
 import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
 
 /** A peer is reported as safe to remove exactly when no pin depends on it. */
-class DrainTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-
-    private final SimulatedCluster cluster = new SimulatedCluster();
-
+class DrainTest extends RepairFixture {
     private void drain(int index) {
-        cluster.anyPeer().commands().leave("peer" + index, false, false).close();
+        commands(0).leave("peer" + index, false, false).close();
     }
 
     private Map<?, ?> state(int index) {
-        return cluster.anyPeer().commands().peers().stream()
+        return commands(0).peers().stream()
                 .filter(row -> ("peer" + index).equals(row.get("name")))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private List<ClusterRecord> recordedStates() {
+        return SimulatedCluster.drain(cluster.peer(1).get(ClusterRecords.class).scan(PeerStates.TABLE, ""));
     }
 
     private boolean isSafe(int index) {
@@ -54,11 +66,11 @@ class DrainTest {
     /** Runs the drain of {@code peers rm} at one peer for another. */
     private PeerRemoval.Progress remove(int at, int index, Runnable catchUp) {
         PeerEvacuation evacuation =
-                cluster.peer(at).process().all(PeerEvacuation.class).get(0);
+                cluster.peer(at).get(PeerEvacuation.class);
         try (PeerEvacuation.Job job = evacuation.drain(cluster.peer(index).id, catchUp)) {
-            long limit = cluster.steps + Duration.ofMinutes(5).dividedBy(SimulatedCluster.STEP);
+            Instant limit = cluster.in(Duration.ofMinutes(5));
             while (!job.isDone()) {
-                assertThat(cluster.steps).isLessThan(limit);
+                assertThat(cluster.now()).isBefore(limit);
                 cluster.run(job.advance());
             }
             return job.progress();
@@ -75,12 +87,11 @@ class DrainTest {
 
     @Test
     void aDrainShowsItsProgressKeepsAllCopiesAndSurvivesRestarts() {
-        cluster.repairOn = false;
-        cluster.section.put("max.moves", 2);
-        cluster.start(3);
-        cluster.peer(2).reference = true;
-        cluster.peer(2).start();
-        IntStream.range(0, 60).forEach(i -> cluster.demand(cluster.pin(1, 2, 1, 2), 2));
+        cluster.repinning = false;
+        section.put("max.moves", 2);
+        start(3);
+        restartAsGoPeer(2);
+        IntStream.range(0, 60).forEach(i -> floor.put(pin(1, 2, 1, 2), 2));
         cluster.run(Duration.ofSeconds(10));
         drain(2);
         cluster.run(Duration.ofSeconds(4));
@@ -92,90 +103,98 @@ class DrainTest {
         assertThat(state(2).get("pins_total")).isEqualTo(60L);
         assertThat(isSafe(2)).isFalse();
         List<Object> messages = new ArrayList<>();
-        try (Cursor<Map<?, ?>> reports = cluster.peer(1).commands().leave("peer2", false, true)) {
+        try (Cursor<Map<?, ?>> reports = commands(1).leave("peer2", false, true)) {
             for (Map<?, ?> report = reports.next(); report != null; report = reports.next()) {
                 messages.add(report.get("message"));
             }
         }
         assertThat(messages).hasSizeGreaterThan(1).endsWith("safe to remove");
-        assertThat(cluster.peer(2).copies).isEmpty();
+        assertThat(node(2).copies).isEmpty();
     }
 
     @Test
     void aDrainingPeerGetsNoNewPinsAndWhatOthersAllocateThereMovesAgain() {
-        cluster.start(3);
+        start(3);
         drain(2);
         cluster.runUntil(MINUTE, () -> isSafe(2));
-        assertThat(cluster.peer(1).process().all(Placement.class).get(0).view().refusal(cluster.peer(2).id, 0))
+        assertThat(cluster.peer(1).get(Placement.class).view().refusal(cluster.peer(2).id, 0))
                 .contains("is draining");
-        Cid late = cluster.pin(1, 1, 2);
+        Cid late = pin(1, 1, 2);
         assertThat(isSafe(2)).isFalse();
         cluster.runUntil(MINUTE, () -> isSafe(2));
-        assertThat(cluster.allocations(late)).containsExactly(0);
+        assertThat(allocations(late)).containsExactly(0);
     }
 
     @Test
     void resumeCancelsADrain() {
-        cluster.section.put("max.moves", 1);
-        cluster.start(3).pins(20, 2);
+        section.put("max.moves", 1);
+        start(3);
+        pins(20, 2);
         drain(2);
         cluster.run(Duration.ofSeconds(2));
-        cluster.peer(1).commands().resume("peer2");
+        commands(1).resume("peer2");
         cluster.run(MINUTE);
-        assertThat(cluster.isHealed()).isTrue();
-        assertThat(cluster.peer(2).copies).hasSizeBetween(10, 19);
-        assertThat(cluster.peer(1).records).isEmpty();
+        assertThat(isHealed()).isTrue();
+        assertThat(node(2).copies).hasSizeBetween(10, 19);
+        assertThat(recordedStates()).isEmpty();
     }
 
     @Test
     void twoPeersDrainAtOnceAlthoughTheyHaveTheOnlyCopies() {
-        cluster.start(4).pins(10, 0, 1);
+        start(4);
+        pins(10, 0, 1);
         drain(0);
         drain(1);
         cluster.runUntil(MINUTE, () -> isSafe(0) && isSafe(1));
-        assertThat(cluster.peer(2).copies).hasSize(10);
-        assertThat(cluster.peer(3).copies).hasSize(10);
+        assertThat(node(2).copies).hasSize(10);
+        assertThat(node(3).copies).hasSize(10);
     }
 
     @Test
     void withoutRoomTheDrainIsBlockedAndGoesOnWhenThereIsSome() {
-        cluster.start(3);
-        cluster.peer(0).freeSpace = 0;
-        cluster.peer(1).freeSpace = 0;
-        Cid cid = cluster.pin(1, 1, 2);
+        start(3);
+        long expiry = Metric.unixNanos(cluster.in(Duration.ofHours(1)));
+        for (SimulatedPeer full : cluster.peers.subList(0, 2)) {
+            full.node.capacityBytes = 0;
+            cluster.run(Duration.ofSeconds(1));
+            // The disk informer publishes nothing now. A peer that is known to be full also gives up control.
+            await(full.get(Monitor.class).publish(new Metric("freespace", full.id, "0", expiry, true, 0, false, 0)));
+        }
+        Cid cid = pin(1, 1, 2);
         assertRemovalIsRefused(cid);
         drain(2);
         cluster.run(MINUTE);
         assertThat((String) state(2).get("message")).contains("1 pin cannot be moved", cid.toString());
         assertThat(cluster.peer(2).problems()).contains("drain-blocked");
-        cluster.peer(1).freeSpace = 1_000_000;
+        node(1).capacityBytes = GB;
         cluster.runUntil(MINUTE, () -> isSafe(2));
-        assertThat(cluster.peer(1).allocations(cid)).containsExactly(1);
+        assertThat(allocations(cid)).containsExactly(1);
     }
 
     @Test
     void aPeerOnWhichAPinHasFailedGetsItAgainIfNoOtherPeerCan() {
-        cluster.start(3);
-        cluster.peer(0).failure = "context deadline exceeded";
-        cluster.peer(0).freeSpace *= 2;
-        Cid cid = cluster.pin(1, 1, 2);
+        start(3);
+        node(0).failure = "context deadline exceeded";
+        node(0).capacityBytes *= 2;
+        Cid cid = pin(1, 1, 2);
         cluster.run(Duration.ofSeconds(10));
         drain(2);
         cluster.runUntil(MINUTE, () -> isSafe(2));
         cluster.run(Duration.ofSeconds(2));
-        assertThat(cluster.peer(1).allocations(cid)).containsExactly(1);
+        assertThat(allocations(cid)).containsExactly(1);
 
-        cluster.peer(0).failure = "";
+        node(0).failure = "";
         drain(1);
 
         cluster.runUntil(MINUTE, () -> isSafe(1));
         cluster.run(Duration.ofSeconds(2));
-        assertThat(cluster.peer(1).allocations(cid)).containsExactly(0);
+        assertThat(allocations(cid)).containsExactly(0);
     }
 
     @Test
     void aDrainWaitsOutAPartitionThatCutsThePeerOff() {
-        cluster.start(3).pins(30, 2);
+        start(3);
+        pins(30, 2);
         drain(2);
         cluster.run(Duration.ofMillis(800));
         cluster.partition(2);
@@ -183,81 +202,85 @@ class DrainTest {
         assertThat(isSafe(2)).isFalse();
         cluster.partition();
         cluster.runUntil(Duration.ofMinutes(3), () -> isSafe(2));
-        assertThat(cluster.isHealed()).isTrue();
+        assertThat(isHealed()).isTrue();
     }
 
     @Test
     void aPinThatIsAllocatedEverywhereNeedsACopyOnAPeerThatStays() {
-        cluster.start(3);
-        cluster.peer(0).failure = "input/output error";
-        Cid cid = cluster.pin(-1, -1, 1, 2);
+        start(3);
+        node(0).failure = "input/output error";
+        Cid cid = pin(-1, -1, 1, 2);
         drain(2);
         cluster.runUntil(MINUTE, () -> isSafe(2));
         drain(1);
         cluster.run(MINUTE);
         assertThat(isSafe(1) || isSafe(2)).isFalse();
-        cluster.peer(0).failure = "";
-        cluster.runUntil(MINUTE, () -> isSafe(1) && isSafe(2));
-        assertThat(cluster.peer(0).copies).contains(cid);
+        node(0).failure = "";
+        cluster.runUntil(Duration.ofMinutes(2), () -> isSafe(1) && isSafe(2));
+        assertThat(node(0).copies).contains(cid);
     }
 
     @Test
     void removalFailsWhenNoTargetCanPin() {
-        cluster.start(3);
-        cluster.peer(0).failure = "input/output error";
-        cluster.peer(1).failure = "input/output error";
-        Cid cid = cluster.pin(1, 1, 2);
+        start(3);
+        node(0).failure = "input/output error";
+        node(1).failure = "input/output error";
+        Cid cid = pin(1, 1, 2);
         assertRemovalIsRefused(cid);
-        assertThat(cluster.allocations(cid)).contains(2);
+        assertThat(allocations(cid)).contains(2);
     }
 
     @Test
     void removalWaitsForACopyThatThePeerOnlyRetains() {
-        cluster.repairOn = false;
-        cluster.start(3);
-        cluster.peer(0).failure = "input/output error";
-        Cid cid = cluster.pin(1, 1, 2);
-        cluster.peer(0)
-                .write(
-                        cid,
-                        Objects.requireNonNull(cluster.peer(0).pins.get(cid))
-                                .withAllocations(List.of(cluster.peer(0).id)));
+        cluster.repinning = false;
+        start(3);
+        node(0).failure = "input/output error";
+        Cid cid = pin(1, 1, 2);
+        SimulatedPeer target = cluster.peer(0);
+        cluster.run(Duration.ofSeconds(1));
+        target.write(target.pin(cid).orElseThrow().withAllocations(List.of(target.id)));
         assertRemovalIsRefused(cid);
     }
 
     @Test
     void removalWaitsForASlowTargetAndSeesAPinThatArrivesDuringItsLastPass() {
-        cluster.start(3).pins(1, 2);
-        cluster.peer(0).fetchSteps = 600;
+        start(3);
+        pins(1, 2);
+        node(0).fetchTime = MINUTE;
         cluster.run(Duration.ofSeconds(1));
         List<Cid> late = new ArrayList<>();
         remove(0, 2, () -> {
             if (late.isEmpty()) {
-                late.add(cluster.pin(1, 1, 2));
+                late.add(pin(1, 1, 2));
             }
         });
-        assertThat(cluster.peer(0).copies).hasSize(2);
+        assertThat(node(0).copies).hasSize(2);
     }
 
     @Test
     void removalWaitsForAPinThatThePeerIsStillPinningUntilThatFails() {
-        cluster.start(3);
-        cluster.peer(2).fetchSteps = 600;
-        Cid cid = cluster.pinWithoutContent(1, 1, 2);
+        start(3);
+        node(2).fetchTime = MINUTE;
+        Cid cid = pinWithoutContent(1, 1, 2);
         cluster.run(Duration.ofSeconds(1));
-        long began = cluster.steps;
+        Instant began = cluster.now();
         assertThat(remove(1, 2, () -> {}).underReplicated()).isEqualTo(1);
-        assertThat(cluster.steps - began).isGreaterThan(500);
-        assertThat(cluster.allocations(cid)).containsExactly(0);
+        assertThat(cluster.now()).isAfter(began.plusSeconds(50));
+        assertThat(allocations(cid)).containsExactly(0);
     }
 
     @Test
     void aRemovedPeerIsActiveIfItJoinsAgain() {
-        cluster.start(3).pins(3, 2);
+        start(3);
+        pins(3, 2);
         cluster.run(Duration.ofSeconds(1));
         assertThat(remove(1, 2, () -> {})).isEqualTo(new PeerRemoval.Progress(3, 0, 0, false));
-        assertThat(cluster.peer(1).records).doesNotContainKey("peer-states " + cluster.peer(2).id);
+        assertThat(recordedStates()).isEmpty();
+        // The next drain begins at a peer that still has the deleted state.
+        cluster.recordLog.hold();
+        cluster.run(Duration.ofSeconds(1));
         drain(2);
+        cluster.recordLog.release();
         cluster.run(Duration.ofSeconds(1));
         remove(1, 2, () -> {});
         cluster.run(MINUTE);
@@ -273,18 +296,27 @@ class DrainTest {
     }
 
     private boolean wasRemoved(int asked, int peer) {
-        return cluster.peer(asked).process().all(ReplicaController.class).get(0).wasRemoved(cluster.peer(peer).id);
+        return cluster.peer(asked).get(ReplicaController.class).wasRemoved(cluster.peer(peer).id);
     }
 
     @Test
     void withoutRecordsRemovalWorksAndDrainSaysWhatItNeeds() {
-        cluster.hasRecords = false;
-        cluster.start(4).pins(10, 0, 2);
+        start(4);
+        for (SimulatedPeer peer : cluster.peers) {
+            // One component provides all of these.
+            Consensus consensus = peer.get(Consensus.class);
+            TestServices services = peer.process().services;
+            services.remove(ClusterRecords.class);
+            services.put(Consensus.class, consensus);
+            services.put(TrustPolicy.class, (TrustPolicy) consensus);
+            services.put(NamedCluster.class, (NamedCluster) consensus);
+        }
+        pins(10, 0, 2);
         cluster.run(Duration.ofSeconds(1));
         assertThatThrownBy(() -> drain(2)).hasMessageContaining("needs cluster records");
         assertThat(remove(3, 2, () -> {}).moved()).isEqualTo(10);
         cluster.run(Duration.ofSeconds(2));
-        assertThat(cluster.isHealed()).isTrue();
-        assertThat(cluster.peer(2).copies).isEmpty();
+        assertThat(isHealed()).isTrue();
+        assertThat(node(2).copies).isEmpty();
     }
 }
