@@ -58,6 +58,11 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     /** The error of every fetch; empty if they succeed. */
     public String failure = "";
 
+    /** The space that is used beside the copies. */
+    public long otherBytes;
+
+    public int measurements;
+
     private final SimulatedPeer peer;
     private final SimulatedContent content;
 
@@ -71,7 +76,7 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     }
 
     public long usedBytes() {
-        return copies.stream().mapToLong(content::size).sum();
+        return otherBytes + copies.stream().mapToLong(content::size).sum();
     }
 
     private void checkUp() {
@@ -189,6 +194,7 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
 
     @Override
     public CompletableFuture<Long> measure(Pin pin) {
+        measurements++;
         return respond(() -> pin.maxDepth() == 0 ? SimulatedContent.ROOT_BYTES : content.size(pin.cid()));
     }
 

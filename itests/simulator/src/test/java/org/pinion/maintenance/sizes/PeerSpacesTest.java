@@ -22,31 +22,35 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.maintenance.sizes.SimulatedCluster.Node;
+import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
-import org.pinion.spi.RepoStat;
-import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.FetchProgress;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.capacity.SizeReports;
-import org.pinion.spi.health.Problem;
-import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.placement.AllocationFilter;
 
 /** Reservations and the high-water mark. */
-class PeerSpacesTest {
-    private final SimulatedCluster cluster = new SimulatedCluster();
-    private final Node allocator = cluster.add(1, Map.of("high.water.percent", 80));
-    private final Node target = cluster.add(2, Map.of("high.water.percent", 90));
+class PeerSpacesTest extends SizesFixture {
+    private final SimulatedPeer allocator = add(Map.of("high.water.percent", 80));
+    private final SimulatedPeer target = add(Map.of("high.water.percent", 90));
     private final PeerSpaces spaces = allocator.get(PeerSpaces.class);
-    private final AllocationFilter filter = allocator.get(AllocationFilter.class);
+    private final AllocationFilter filter = (AllocationFilter) spaces;
 
-    private void report(Node node, long used) {
-        cluster.repos.put(node.id, new RepoStat(used, 1000));
-        node.report();
+    private void report(SimulatedPeer peer, long used) {
+        peer.node.capacityBytes = 1000;
+        peer.node.otherBytes += used - peer.node.usedBytes();
+        peer.get(InformerTrigger.class).measureSoon();
+        pass(2);
+    }
+
+    private void receiveFromTarget(String name, String value) {
+        long expiry = Metric.unixNanos(cluster.in(Duration.ofHours(1)));
+        allocator.get(Monitor.class).log(new Metric(name, target.id, value, expiry, true, 0, false, 0));
     }
 
     @Test
@@ -64,32 +68,35 @@ class PeerSpacesTest {
 
     @Test
     void withoutAMarkNothingIsRefused() {
-        Node old = cluster.add(3);
+        SimulatedPeer old = add(Map.of());
         report(old, 1000);
 
         assertThat(filter.refusal(old.id, 5000)).isEmpty();
-        assertThat(old.get(ProblemSource.class).problems()).isEmpty();
+        assertThat(old.problems()).noneMatch(code -> code.startsWith("high-water"));
     }
 
     @Test
     void theHolderTakesOverAReservationAndEveryPeerSeesWhatIsStillMissing() {
         Pin pin = on(1, target.id);
         report(target, 100);
-        cluster.pin(pin);
+        cluster.content.sizes.put(cid(1), 300L);
+        target.node.fetchTime = Duration.ofMinutes(1);
+        allocator.write(pin);
         allocator.get(SizeRecorder.class).measured(pin, 300);
         spaces.reserve(target.id, cid(1), 300);
-        target.get(StatusListener.class).statusChanged(cid(1), TrackerStatus.PINNING, "", 1);
-        cluster.pass(10);
+        pass(10);
 
-        target.fetched.put(cid(1), 120L);
+        target.node.fetching.put(cid(1), 120L);
         report(target, 220);
 
         assertThat(spaces.of(target.id)).contains(new PeerSpace(1000, 220, 180, 900));
-        assertThat(cluster.add(3).get(PeerSpaces.class).of(target.id)).isEqualTo(spaces.of(target.id));
+        SimulatedPeer late = add(Map.of());
+        report(target, 220);
+        assertThat(late.get(PeerSpaces.class).of(target.id)).isEqualTo(spaces.of(target.id));
         assertThat(allocator.get(SizeReports.class).fetching(target.id))
                 .containsEntry(cid(1), new FetchProgress(120, 300));
 
-        target.get(StatusListener.class).statusChanged(cid(1), TrackerStatus.PINNED, "", 1);
+        pass(60);
         report(target, 400);
         assertThat(spaces.of(target.id)).contains(new PeerSpace(1000, 400, 0, 900));
     }
@@ -106,7 +113,7 @@ class PeerSpacesTest {
 
     @Test
     void aGoPeerIsHeldToTheMarkOfTheAllocatingPeer() {
-        PeerId go = cluster.addGoPeer(3, 750, 1000);
+        PeerId go = addGoPeer(750, 1000);
 
         assertThat(spaces.of(go)).contains(new PeerSpace(1000, 750, 0, 800));
         assertThat(filter.refusal(go, 51)).isPresent();
@@ -114,12 +121,11 @@ class PeerSpacesTest {
 
     @Test
     void absurdReportsOverflowNothing() {
-        PeerId unlimited = cluster.addGoPeer(3, 5, -1);
+        PeerId unlimited = addGoPeer(5, -1);
         assertThat(filter.refusal(unlimited, 1L << 40)).isEmpty();
 
         String huge = Long.toUnsignedString(-1);
-        cluster.publish(
-                target.id, "capacity", "capacity=1 used=" + huge + " incoming=" + huge + " high_water_percent=" + huge);
+        receiveFromTarget("capacity", "capacity=1 used=" + huge + " incoming=" + huge + " high_water_percent=" + huge);
         for (int number = 0; number < 2000; number++) {
             spaces.reserve(target.id, cid(number), Long.MAX_VALUE);
         }
@@ -128,23 +134,22 @@ class PeerSpacesTest {
 
         for (String value :
                 List.of("", "capacity=-1 used=0 incoming=0 high_water_percent=0", "= ==", "9".repeat(5000))) {
-            cluster.publish(target.id, "capacity", value);
-            cluster.publish(target.id, "freespace", value);
+            receiveFromTarget("capacity", value);
+            receiveFromTarget("freespace", value);
             assertThat(spaces.of(target.id)).as(value).isEmpty();
         }
     }
 
     @Test
     void aPeerReportsThatItIsNearItsMarkOrHasReachedIt() {
-        ProblemSource health = target.get(ProblemSource.class);
         report(target, 860);
-        assertThat(health.problems()).isEmpty();
-        cluster.time.advance(Duration.ofMinutes(6));
+        assertThat(target.problems()).isEmpty();
+        cluster.run(Duration.ofMinutes(6));
         report(target, 860);
-        assertThat(health.problems()).map(Problem::code).containsExactly("high-water-near");
+        assertThat(target.problems()).containsExactly("high-water-near");
         report(target, 900);
-        assertThat(health.problems()).map(Problem::code).containsExactly("high-water-reached");
+        assertThat(target.problems()).containsExactly("high-water-reached");
         report(target, 100);
-        assertThat(health.problems()).isEmpty();
+        assertThat(target.problems()).isEmpty();
     }
 }
