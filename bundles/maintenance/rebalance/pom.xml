@@ -29,10 +29,5 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.maintenance.common</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.pinion</groupId>
-      <artifactId>org.pinion.itests.testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -35,7 +35,7 @@ class RebalancePlannerTest {
     private static final long GB = 1_000_000_000;
     private static final long MB = 1_000_000;
 
-    private final SimulatedCluster cluster = new SimulatedCluster();
+    private final PinLayout cluster = new PinLayout();
     private final PeerId first = cluster.addPeer(10 * GB);
     private final PeerId second = cluster.addPeer(10 * GB);
 
@@ -175,7 +175,7 @@ class RebalancePlannerTest {
     void manySmallPinsEndEvenWithNoPinMovedTwiceAndFewBytesMoved() {
         for (int seed = 0; seed < 5; seed++) {
             Random random = new Random(seed);
-            SimulatedCluster grown = new SimulatedCluster();
+            PinLayout grown = new PinLayout();
             addPeers(grown, random, 8);
             addPins(grown, random, 4000, 1.0);
             addPeers(grown, random, 1);
@@ -184,7 +184,7 @@ class RebalancePlannerTest {
                     .mapToLong(fill -> Math.max(0, fill.before() - fill.share()))
                     .sum();
 
-            assertThat(plan.deviationAfter()).as("seed %d", seed).isLessThan(SimulatedCluster.TOLERANCE);
+            assertThat(plan.deviationAfter()).as("seed %d", seed).isLessThan(PinLayout.TOLERANCE);
             assertThat(plan.work().bytes()).as("seed %d", seed).isLessThan(least * 12 / 10);
             assertThat(grown.movesOf(plan))
                     .as("seed %d", seed)
@@ -207,7 +207,7 @@ class RebalancePlannerTest {
     }
 
     private static boolean checkRandomCluster(Random random) {
-        SimulatedCluster any = new SimulatedCluster();
+        PinLayout any = new PinLayout();
         addPeers(any, random, 3 + random.nextInt(5));
         addPins(any, random, 1 + random.nextInt(random.nextBoolean() ? 20 : 300), 3 * random.nextDouble());
         addPeers(any, random, random.nextInt(6));
@@ -253,13 +253,13 @@ class RebalancePlannerTest {
                 .orElseThrow();
     }
 
-    private static void addPeers(SimulatedCluster to, Random random, int count) {
+    private static void addPeers(PinLayout to, Random random, int count) {
         for (int i = 0; i < count; i++) {
             to.addPeer((2 + random.nextInt(5)) * 1000 * GB);
         }
     }
 
-    private static void addPins(SimulatedCluster to, Random random, int count, double skew) {
+    private static void addPins(PinLayout to, Random random, int count, double skew) {
         List<PeerId> peers = new ArrayList<>(to.peers);
         for (int i = 0; i < count; i++) {
             Collections.shuffle(peers, random);

@@ -21,10 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
@@ -37,16 +35,13 @@ import org.pinion.maintenance.rebalance.plan.SizedPin;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.PeerSpace;
-import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinState;
 
-/** Peers and pins in memory, with the rule that the copies of a pin are spread over regions. */
-final class SimulatedCluster implements PlacementView, PinState, PinSizes, PeerSpaces, PeerNames {
+/** The planner's input: peers and pins, with the rule that the copies of a pin are spread over regions. */
+final class PinLayout implements PlacementView {
     static final double TOLERANCE = 0.05;
 
     final List<PeerId> peers = new ArrayList<>();
@@ -57,7 +52,6 @@ final class SimulatedCluster implements PlacementView, PinState, PinSizes, PeerS
     final Set<PeerId> offline = new HashSet<>();
     final NavigableMap<Cid, Pin> pins = new TreeMap<>();
     final NavigableMap<Cid, Long> sizes = new TreeMap<>();
-    int listings;
 
     PeerId addPeer(long capacity) {
         PeerId peer = PeerId.ofBytes(hash("peer" + peers.size()).bytes());
@@ -99,14 +93,16 @@ final class SimulatedCluster implements PlacementView, PinState, PinSizes, PeerS
 
     RebalancePlan plan() {
         List<Participants.Report> reports = candidates().stream()
-                .map(peer -> new Participants.Report(peer, of(peer).orElseThrow(), refusals.getOrDefault(peer, "")))
+                .map(peer -> new Participants.Report(peer, space(peer), refusals.getOrDefault(peer, "")))
                 .toList();
         return RebalancePlanner.plan(
                 new PlanInput(new Participants(reports, 100), this, Set.of(), TOLERANCE), this::sizedPins);
     }
 
     private Cursor<SizedPin> sizedPins() {
-        return SizedPin.merge(list(null), list());
+        return SizedPin.merge(
+                Cursor.of(pins.values()),
+                Cursor.of(sizes.entrySet()).map(size -> new PinSizes.Entry(size.getKey(), size.getValue())));
     }
 
     List<Move> movesOf(RebalancePlan plan) {
@@ -142,7 +138,7 @@ final class SimulatedCluster implements PlacementView, PinState, PinSizes, PeerS
 
     @Override
     public List<PeerId> candidates() {
-        return peers.stream().filter(this::isAlive).sorted().toList();
+        return peers.stream().filter(peer -> !offline.contains(peer)).sorted().toList();
     }
 
     @Override
@@ -167,72 +163,13 @@ final class SimulatedCluster implements PlacementView, PinState, PinSizes, PeerS
         throw new AssertionError("a rebalance chooses by fill");
     }
 
-    @Override
-    public Optional<Pin> get(Cid cid) {
+    Optional<Pin> get(Cid cid) {
         return Optional.ofNullable(pins.get(cid));
     }
 
-    @Override
-    public boolean contains(Cid cid) {
-        return pins.containsKey(cid);
-    }
-
-    @Override
-    public Cursor<Pin> list(@Nullable Cid after) {
-        listings++;
-        return Cursor.of(List.copyOf((after == null ? pins : pins.tailMap(after, false)).values()));
-    }
-
-    @Override
-    public Cursor<PinSizes.Entry> list() {
-        return Cursor.of(sizes.entrySet()).map(size -> new PinSizes.Entry(size.getKey(), size.getValue()));
-    }
-
-    @Override
-    public long size() {
-        return pins.size();
-    }
-
-    @Override
-    public OptionalLong size(Cid cid) {
-        Long bytes = sizes.get(cid);
-        return bytes == null ? OptionalLong.empty() : OptionalLong.of(bytes);
-    }
-
-    @Override
-    public Optional<PeerSpace> of(PeerId peer) {
+    private PeerSpace space(PeerId peer) {
         long capacity = capacities.getOrDefault(peer, 0L);
         long used = allocated(peer) + garbage.getOrDefault(peer, 0L);
-        return isAlive(peer) ? Optional.of(new PeerSpace(capacity, used, 0, capacity / 10 * 9)) : Optional.empty();
-    }
-
-    @Override
-    public void reserve(PeerId peer, Cid cid, long bytes) {
-        throw new AssertionError("the controller reserves space");
-    }
-
-    @Override
-    public List<PeerId> members() {
-        return peers.stream().sorted().toList();
-    }
-
-    @Override
-    public List<Member> live() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean isAlive(PeerId peer) {
-        return !offline.contains(peer);
-    }
-
-    @Override
-    public String name(PeerId peer) {
-        return "peer" + peers.indexOf(peer);
-    }
-
-    @Override
-    public PeerId resolve(String idOrName) {
-        return PeerId.parse(idOrName);
+        return new PeerSpace(capacity, used, 0, capacity / 10 * 9);
     }
 }
