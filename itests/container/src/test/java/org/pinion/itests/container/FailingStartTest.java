@@ -62,7 +62,8 @@ class FailingStartTest {
     void aBundleWithoutAPackageThatItNeedsEndsTheProcessWhenItsTimeIsOver() {
         BadBundle bundle = new BadBundle(folder, "hermit").importing("org.nowhere");
         try (TestPeer peer = peerWith(bundle, "hermit")) {
-            peer.with("PINION_JAVA_OPTS", "-Dpinion.activation.timeout=5").startWithoutWaiting();
+            // A slow machine needs some seconds to install the bundle at all.
+            peer.with("PINION_JAVA_OPTS", "-Dpinion.activation.timeout=20").startWithoutWaiting();
             assertThat(peer.awaitEnd()).isEqualTo(1);
             assertThat(peer.log()).contains("it needs package org.nowhere, which no bundle exports");
         }

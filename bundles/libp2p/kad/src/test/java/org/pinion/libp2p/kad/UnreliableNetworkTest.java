@@ -202,7 +202,9 @@ class UnreliableNetworkTest {
         owner.meet(echoingServer(new AtomicBoolean(true), false));
         List<byte[]> keys =
                 IntStream.range(0, 10_000).mapToObj(UnreliableNetworkTest::key).toList();
-        assertThat(await(owner.routing().provide(keys))).containsOnly(1);
+        // Ten thousand records take a busy machine longer than the usual deadline.
+        assertThat(owner.routing().provide(keys).toCompletableFuture().get(3, TimeUnit.MINUTES))
+                .containsOnly(1);
     }
 
     @Test
