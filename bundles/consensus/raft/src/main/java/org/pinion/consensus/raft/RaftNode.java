@@ -152,7 +152,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
-        ConditionalSender sender = new ConditionalSender(self, this, this::checkAsLeader, transport, forwarder, storage);
+        ConditionalSender sender =
+                new ConditionalSender(self, this, this::checkAsLeader, transport, forwarder, storage);
         conditionalWrites = new GroupCommit(lane, sender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, lane, settings);
@@ -192,10 +193,11 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                 });
             }
             case CONDITIONAL_WRITE ->
-                checkAsLeader(ConditionalCommand.decode(ByteBuffer.wrap(content))).thenApply(response -> {
-                    rpc.notifyCommit(sender);
-                    return response.encode();
-                });
+                checkAsLeader(ConditionalCommand.decode(ByteBuffer.wrap(content)))
+                        .thenApply(response -> {
+                            rpc.notifyCommit(sender);
+                            return response.encode();
+                        });
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
@@ -271,7 +273,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
 
     /** Submits a conditional change, and completes with its outcome. */
     CompletionStage<Boolean> write(ConditionalCommand change) {
-        return conditionalWrites.submit(change).thenApply(done -> change.accepted().get());
+        return conditionalWrites
+                .submit(change)
+                .thenApply(done -> change.accepted().get());
     }
 
     /** Submits a change of a record. */
@@ -297,7 +301,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     }
 
     @Override
-    public CompletionStage<Long> commit(PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
+    public CompletionStage<Long> commit(
+            PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
         byte[] entry = LogCommand.encode(changes);
         return leader.equals(self)
                 ? commitAsLeader(client, number, entry).thenApply(index -> {

@@ -37,12 +37,19 @@ class RaftConditionalWritesTest {
     Path folder;
 
     private static int count(PinVersions read) {
-        return read.stored() == null ? 0 : Integer.parseInt(read.stored().options().name());
+        return read.stored() == null
+                ? 0
+                : Integer.parseInt(read.stored().options().name());
     }
 
     private static CompletableFuture<Boolean> write(TestPeer peer, PinVersions read, Intent intent) {
-        Pin next = Pin.of(read.cid(), PinOptions.builder().name(String.valueOf(count(read) + 1)).build());
-        return peer.consensus().write(new PinWrite(read, next, intent)).toCompletableFuture().orTimeout(30, TimeUnit.SECONDS);
+        Pin next = Pin.of(
+                read.cid(),
+                PinOptions.builder().name(String.valueOf(count(read) + 1)).build());
+        return peer.consensus()
+                .write(new PinWrite(read, next, intent))
+                .toCompletableFuture()
+                .orTimeout(30, TimeUnit.SECONDS);
     }
 
     private static CompletableFuture<Void> increment(TestPeer peer, int times) {
@@ -51,7 +58,9 @@ class RaftConditionalWritesTest {
         }
         PinVersions read = peer.consensus().read(COUNTER);
         return write(peer, read, Intent.OWNER).thenCompose(accepted -> {
-            assertThat(count(peer.consensus().read(COUNTER))).as("the next read sees the change").isGreaterThan(count(read));
+            assertThat(count(peer.consensus().read(COUNTER)))
+                    .as("the next read sees the change")
+                    .isGreaterThan(count(read));
             return increment(peer, accepted ? times - 1 : times);
         });
     }
@@ -62,7 +71,10 @@ class RaftConditionalWritesTest {
                 .flatMap(peer -> Stream.of(increment(peer, 20), increment(peer, 20), increment(peer, 20)))
                 .toList()
                 .forEach(TestCluster::join);
-        return Stream.of(peers).mapToInt(peer -> count(peer.consensus().read(COUNTER))).max().orElseThrow();
+        return Stream.of(peers)
+                .mapToInt(peer -> count(peer.consensus().read(COUNTER)))
+                .max()
+                .orElseThrow();
     }
 
     @Test
@@ -92,12 +104,15 @@ class RaftConditionalWritesTest {
             });
             TestPins.log(a, 1);
             TestCluster.join(applying);
-            CompletableFuture<Boolean> stale = CallerWaits.during(() -> write(a, PinVersions.of(COUNTER, null), Intent.OPERATOR));
+            CompletableFuture<Boolean> stale =
+                    CallerWaits.during(() -> write(a, PinVersions.of(COUNTER, null), Intent.OPERATOR));
             CompletableFuture<Boolean> other = write(a, PinVersions.of(TestPins.cid(2), null), Intent.OPERATOR);
             resume.complete(null);
             assertThat(stale.join()).isFalse();
             assertThat(other.join()).isTrue();
-            assertThat(write(a, a.consensus().read(TestPins.cid(2)), Intent.REMOVE).join()).isTrue();
+            assertThat(write(a, a.consensus().read(TestPins.cid(2)), Intent.REMOVE)
+                            .join())
+                    .isTrue();
             assertThat(a.pins().size()).isEqualTo(1);
         }
     }

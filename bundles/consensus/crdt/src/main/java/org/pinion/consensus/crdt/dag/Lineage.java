@@ -114,7 +114,9 @@ public record Lineage(Kind kind, long revision, List<Long> seen) {
     /** Returns the lineage of a put. Any other ID counts as plain, because the reference accepts every ID. */
     public static Lineage of(Delta.Element put) {
         try {
-            return put.id().isEmpty() ? PLAIN : decode(ByteBuffer.wrap(Base64.getUrlDecoder().decode(put.id())));
+            return put.id().isEmpty()
+                    ? PLAIN
+                    : decode(ByteBuffer.wrap(Base64.getUrlDecoder().decode(put.id())));
         } catch (IllegalArgumentException e) {
             return PLAIN;
         }

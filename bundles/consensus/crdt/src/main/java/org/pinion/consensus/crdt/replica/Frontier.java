@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,8 @@ import org.pinion.ipld.multiformats.Multihash;
  */
 public final class Frontier {
     /** Stands for the node that a logged put will be part of. */
-    private static final Multihash LOGGED = DagNode.create(List.of(), new Delta(List.of(), List.of(), 0)).hash();
+    private static final Multihash LOGGED =
+            DagNode.create(List.of(), new Delta(List.of(), List.of(), 0)).hash();
 
     private static final long HIGHEST_PRIORITY = -1;
     private static final Comparator<StoredElement> BY_PRIORITY =
@@ -78,7 +80,8 @@ public final class Frontier {
 
     /** Returns the elements of the frontier by descending revision, then rank. */
     public List<StoredElement> elements() {
-        boolean plainWins = live.stream().anyMatch(one -> isWinner(one) && one.lineage().isPlain());
+        boolean plainWins =
+                live.stream().anyMatch(one -> isWinner(one) && one.lineage().isPlain());
         StoredElement plain = plainWins ? null : highestPlain().orElse(null);
         return live.stream()
                 .filter(one -> isWinner(one) || (!isSeen(one) && (!one.lineage().isPlain() || one.equals(plain))))
@@ -90,7 +93,9 @@ public final class Frontier {
 
     /** Returns the highest plain element that is in a node. */
     Optional<StoredElement> highestPlain() {
-        return live.stream().filter(one -> one.lineage().isPlain() && !isLogged(one)).max(byRank());
+        return live.stream()
+                .filter(one -> one.lineage().isPlain() && !isLogged(one))
+                .max(byRank());
     }
 
     private Comparator<StoredElement> byRank() {
@@ -102,7 +107,7 @@ public final class Frontier {
     }
 
     boolean isWinner(StoredElement element) {
-        return element.block().equals(winner);
+        return Objects.equals(element.block(), winner);
     }
 
     static boolean isLogged(StoredElement element) {

@@ -93,7 +93,8 @@ final class LocalRemovals {
             }
             removed.add(element.fingerprint());
         }
-        List<Element> tombstones = live.stream().map(one -> Element.tombstone(key, one.block())).toList();
+        List<Element> tombstones =
+                live.stream().map(one -> Element.tombstone(key, one.block())).toList();
         record(batch, key, tombstones);
         operations.remove(batch, key, tombstones);
         // The pin is stored if an amendment arrived before the one that it was derived from.

@@ -45,7 +45,8 @@ public record PinOperation(
     /** Creates a conditional operation. */
     public static PinOperation of(PinWrite write, PinCodec codec) {
         byte[] value = write.intent() == Intent.REMOVE ? null : codec.encode(write.pin());
-        return new PinOperation(SetKey.of(write.pin().cid()), value, new CompletableFuture<>(), write, new AtomicBoolean());
+        return new PinOperation(
+                SetKey.of(write.pin().cid()), value, new CompletableFuture<>(), write, new AtomicBoolean());
     }
 
     /** Returns the outcome, once {@link Replica#commit} or {@link Replica#append} has returned. */

@@ -231,7 +231,8 @@ public final class SnapshotMerge {
     }
 
     private static StoredElement element(Multihash block, Delta retained) {
-        Lineage lineage = retained.elements().stream().findFirst().map(Lineage::of).orElse(Lineage.PLAIN);
+        Lineage lineage =
+                retained.elements().stream().findFirst().map(Lineage::of).orElse(Lineage.PLAIN);
         return new StoredElement(block, retained.priority(), lineage);
     }
 
@@ -257,7 +258,10 @@ public final class SnapshotMerge {
             size++;
             added.computeIfAbsent(place.key(), key -> new HashMap<>()).put(place.block(), delta);
             set.retain(batch, place.key(), place.block(), delta);
-            batch.put(Space.ELEMENTS, CrdtRows.element(place.key(), place.block()), CrdtRows.encode(element(place.block(), delta)));
+            batch.put(
+                    Space.ELEMENTS,
+                    CrdtRows.element(place.key(), place.block()),
+                    CrdtRows.encode(element(place.block(), delta)));
         }
 
         void write(List<PinChange> changes) {
@@ -274,10 +278,15 @@ public final class SnapshotMerge {
                     Winner best = DeltaMerge.best(key, ended.getOrDefault(key, Set.of()), this);
                     Winner before = set.winner(key);
                     Map<Multihash, Delta> puts = added.getOrDefault(key, Map.of());
-                    if (before != null || puts.size() > 1 || replica.operations().get(key) != null) {
+                    if (before != null
+                            || puts.size() > 1
+                            || replica.operations().get(key) != null) {
                         contested.add(key);
                     }
-                    if (puts.entrySet().stream().anyMatch(put -> element(put.getKey(), put.getValue()).lineage().isAmendment())) {
+                    if (puts.entrySet().stream()
+                            .anyMatch(put -> element(put.getKey(), put.getValue())
+                                    .lineage()
+                                    .isAmendment())) {
                         removals.repeat(batch, key, () -> elements(key), these);
                     }
                     if (!Objects.equals(best, before)) {
@@ -308,8 +317,7 @@ public final class SnapshotMerge {
         @Override
         public List<StoredElement> elements(SetKey key) {
             List<StoredElement> all = new ArrayList<>(set.elements(key));
-            added.getOrDefault(key, Map.of())
-                    .forEach((block, delta) -> all.add(element(block, delta)));
+            added.getOrDefault(key, Map.of()).forEach((block, delta) -> all.add(element(block, delta)));
             all.removeIf(one -> ended.getOrDefault(key, Set.of()).contains(one.block()));
             return all;
         }

@@ -64,7 +64,10 @@ final class VersionedPins {
         List<Pin> all = new ArrayList<>();
         for (StoredElement element : frontier.elements()) {
             try {
-                all.add(frontier.isWinner(element) ? stored : PinUpdates.of(cid, codec.decode(frontier.value(element))));
+                all.add(
+                        frontier.isWinner(element)
+                                ? stored
+                                : PinUpdates.of(cid, codec.decode(frontier.value(element))));
             } catch (IllegalArgumentException e) {
                 LOG.debug("skipped an unreadable version of {}: {}", cid, e.getMessage());
             }
@@ -106,17 +109,23 @@ final class VersionedPins {
         }
         Frontier frontier = frontier(key);
         if (write.intent() == Intent.MOVE) {
-            return derive(Intent.MOVE, frontier.elements().stream().filter(frontier::isWinner).toList());
+            return derive(
+                    Intent.MOVE,
+                    frontier.elements().stream().filter(frontier::isWinner).toList());
         }
         return versions(stored, frontier).equals(write.read()) ? derive(write.intent(), frontier.elements()) : null;
     }
 
     /** Derives a lineage from elements that are ordered by descending revision. */
     private static Lineage derive(Intent intent, List<StoredElement> from) {
-        if (intent == Intent.OPERATOR && from.stream().allMatch(one -> one.lineage().isPlain())) {
+        if (intent == Intent.OPERATOR
+                && from.stream().allMatch(one -> one.lineage().isPlain())) {
             return Lineage.PLAIN;
         }
-        List<Long> seen = from.stream().filter(one -> !Frontier.isLogged(one)).map(StoredElement::fingerprint).toList();
+        List<Long> seen = from.stream()
+                .filter(one -> !Frontier.isLogged(one))
+                .map(StoredElement::fingerprint)
+                .toList();
         long revision = from.isEmpty() ? 0 : from.get(0).revision();
         return switch (intent) {
             case OPERATOR -> new Lineage(Lineage.Kind.OPERATOR, 0, seen);

@@ -65,7 +65,9 @@ public final class OperationLog {
 
         /** Returns the lineage of the put, or null for a removal. */
         public @Nullable Lineage lineage() {
-            return delta.elements().isEmpty() ? null : Lineage.of(delta.elements().get(0));
+            return delta.elements().isEmpty()
+                    ? null
+                    : Lineage.of(delta.elements().get(0));
         }
 
         /** Returns the nodes whose elements for the key are tombstoned. */

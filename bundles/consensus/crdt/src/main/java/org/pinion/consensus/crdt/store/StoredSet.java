@@ -195,7 +195,9 @@ public final class StoredSet implements SetView {
     public DeltaMerge.Outcome merge(WriteBatch batch, Delta delta, Multihash block) {
         DeltaMerge.Outcome outcome = DeltaMerge.merge(delta, block, this);
         outcome.tombstones().forEach((key, blocks) -> blocks.forEach(ended -> removeElement(batch, key, ended)));
-        outcome.elements().forEach((key, element) -> batch.put(Space.ELEMENTS, CrdtRows.element(key, block), CrdtRows.encode(element)));
+        outcome.elements()
+                .forEach((key, element) ->
+                        batch.put(Space.ELEMENTS, CrdtRows.element(key, block), CrdtRows.encode(element)));
         stage(batch, outcome.winners());
         return outcome;
     }

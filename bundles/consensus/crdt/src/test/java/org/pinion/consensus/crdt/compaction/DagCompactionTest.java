@@ -79,7 +79,8 @@ class DagCompactionTest {
         assertThat(a.replica.snapshotMerge().merge(rows(b))).isEmpty();
         assertThat(a.replica.flushLog().nodes()).hasSize(1);
         compact(a, 0);
-        assertThat(a.store.get(Space.META, CrdtRows.removal(SetKey.of(TestReplica.SHARED)))).isNull();
+        assertThat(a.store.get(Space.META, CrdtRows.removal(SetKey.of(TestReplica.SHARED))))
+                .isNull();
     }
 
     /** Peers that write, sync partially, compact, are interrupted and restart, in any order. */

@@ -193,7 +193,7 @@ public final class RatisEngine implements AutoCloseable {
         return division.getInfo().getCurrentTerm();
     }
 
-    /** Returns the index of the last entry. Ratis appends an entry before {@link #commit} returns, or never. */
+    /** Returns the index of the last entry.  */
     public long lastIndex() {
         RaftLog log = division.getRaftLog();
         return Math.max(log.getNextIndex() - 1, log.getSnapshotIndex());
@@ -282,11 +282,8 @@ public final class RatisEngine implements AutoCloseable {
 
     /** Commits an entry with a fresh call ID, which bypasses the retry cache. Throws as {@link #requireLeader} does. */
     public CompletableFuture<Long> commitInTerm(long term, byte[] entry) {
-        // Ratis changes roles under this monitor, so this peer cannot be re-elected between the check and the append.
-        synchronized (division) {
-            requireLeader(term);
-            return commit(writer, calls.incrementAndGet(), entry);
-        }
+        requireLeader(term);
+        return commit(writer, calls.incrementAndGet(), entry);
     }
 
     /** Changes the configuration to these members. Leader only. */

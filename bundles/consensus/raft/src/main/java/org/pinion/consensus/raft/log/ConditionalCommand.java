@@ -65,7 +65,8 @@ public record ConditionalCommand(PinCommand change, byte[] expected, AtomicBoole
         for (int i = 0; i < group.size(); i++) {
             Cid cid = group.get(i).change.cid();
             byte[] stored = digest(storage.pins().get(cid).orElse(null), storage.codec());
-            accepted.set(i, !inFlight.contains(cid) && Arrays.equals(stored, group.get(i).expected) && changed.add(cid));
+            accepted.set(
+                    i, !inFlight.contains(cid) && Arrays.equals(stored, group.get(i).expected) && changed.add(cid));
         }
         return accepted;
     }
@@ -82,7 +83,8 @@ public record ConditionalCommand(PinCommand change, byte[] expected, AtomicBoole
         }
         List<ConditionalCommand> group = new ArrayList<>();
         while (request.hasRemaining()) {
-            group.add(new ConditionalCommand(PinCommand.readChange(request), PinCommand.read(request), new AtomicBoolean()));
+            group.add(new ConditionalCommand(
+                    PinCommand.readChange(request), PinCommand.read(request), new AtomicBoolean()));
         }
         return group;
     }

@@ -80,9 +80,7 @@ public final class RaftTransport implements AutoCloseable {
 
     private Optional<Boolean> supports(PeerId peer, String protocol) {
         Set<String> protocols = host.peerstore().protocols(peer);
-        return protocols.contains(RaftFrame.PROTOCOL)
-                ? Optional.of(protocols.contains(protocol))
-                : Optional.empty();
+        return protocols.contains(RaftFrame.PROTOCOL) ? Optional.of(protocols.contains(protocol)) : Optional.empty();
     }
 
     private void accept(Stream stream) {

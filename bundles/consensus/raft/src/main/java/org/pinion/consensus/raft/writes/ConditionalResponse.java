@@ -29,7 +29,10 @@ import java.util.BitSet;
 public record ConditionalResponse(long index, BitSet accepted) {
     public byte[] encode() {
         byte[] bits = accepted.toByteArray();
-        return ByteBuffer.allocate(Long.BYTES + bits.length).putLong(index).put(bits).array();
+        return ByteBuffer.allocate(Long.BYTES + bits.length)
+                .putLong(index)
+                .put(bits)
+                .array();
     }
 
     static ConditionalResponse decode(byte[] response) {

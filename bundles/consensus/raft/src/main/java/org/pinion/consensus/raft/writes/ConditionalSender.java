@@ -67,7 +67,8 @@ public final class ConditionalSender implements GroupCommit.Peer {
     @Override
     public CompletionStage<Long> commit(
             PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
-        List<ConditionalCommand> group = changes.stream().map(ConditionalCommand.class::cast).toList();
+        List<ConditionalCommand> group =
+                changes.stream().map(ConditionalCommand.class::cast).toList();
         try {
             return send(leader, group, timeout).thenApply(response -> {
                 for (int i = 0; i < group.size(); i++) {
@@ -93,7 +94,8 @@ public final class ConditionalSender implements GroupCommit.Peer {
                 .exceptionally(thrown -> {
                     ClusterException failure = ClusterException.of(thrown);
                     throw failure.code() == ErrorCode.NOT_SUPPORTED
-                            ? new ClusterException(ErrorCode.UNAVAILABLE, leader + " has not identified itself yet", failure)
+                            ? new ClusterException(
+                                    ErrorCode.UNAVAILABLE, leader + " has not identified itself yet", failure)
                             : failure;
                 });
     }

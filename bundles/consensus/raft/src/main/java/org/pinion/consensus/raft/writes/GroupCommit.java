@@ -81,7 +81,8 @@ public final class GroupCommit {
         PeerId leader();
 
         /** Has the leader commit the changes as one entry, and returns its index. */
-        CompletionStage<Long> commit(PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout);
+        CompletionStage<Long> commit(
+                PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout);
 
         /** Completes when the entry has been applied to this peer's pin set. */
         CompletableFuture<Void> applied(long index);
@@ -90,7 +91,12 @@ public final class GroupCommit {
     private record Waiting(LogCommand change, CompletableFuture<Void> done, long since) {}
 
     private record Group(
-            long number, List<LogCommand> changes, List<CompletableFuture<Void>> done, long start, long deadline, int retries) {
+            long number,
+            List<LogCommand> changes,
+            List<CompletableFuture<Void>> done,
+            long start,
+            long deadline,
+            int retries) {
         Group again() {
             return new Group(number, changes, done, start, deadline, retries + 1);
         }

@@ -40,10 +40,10 @@ public final class LeaderPinWrites {
     private final Duration timeout;
 
     /**
-     * The CIDs that may have an unapplied entry, with an upper bound of its index, in log order. Responses play no part
-     * in this, because the entry of a failed request may still be committed.
+     * The CIDs that may have an unapplied entry, oldest first, each with an upper bound of its index once its request has ended. The entry of a
+     * failed request may still be committed.
      */
-    private final Map<Cid, Long> inFlight = new LinkedHashMap<>();
+    private final Map<Cid, CompletableFuture<Long>> inFlight = new LinkedHashMap<>();
 
     private long term;
 
@@ -57,8 +57,7 @@ public final class LeaderPinWrites {
     public synchronized CompletableFuture<Long> commit(UUID client, long number, byte[] entry) {
         List<PinCommand> changes = PinCommand.decode(ByteBuffer.wrap(entry));
         CompletableFuture<Long> committed = engine.commit(client, number, entry);
-        track(changes);
-        return committed;
+        return track(changes, committed);
     }
 
     /** Commits the changes whose conditions hold. Throws {@code UNAVAILABLE} unless this peer is a ready leader. */
@@ -76,17 +75,17 @@ public final class LeaderPinWrites {
         }
         List<PinCommand> changes = ConditionalCommand.changes(group, accepted);
         CompletableFuture<Long> committed = engine.commitInTerm(term, LogCommand.encode(changes));
-        track(changes);
-        return committed.thenApply(index -> new ConditionalResponse(index, accepted));
+        return track(changes, committed).thenApply(index -> new ConditionalResponse(index, accepted));
     }
 
-    private void track(List<PinCommand> changes) {
+    private CompletableFuture<Long> track(List<PinCommand> changes, CompletableFuture<Long> committed) {
         forgetSettled();
-        Long last = engine.lastIndex();
+        CompletableFuture<Long> last = committed.exceptionally(unknown -> engine.lastIndex());
         for (PinCommand change : changes) {
             inFlight.remove(change.cid());
             inFlight.put(change.cid(), last);
         }
+        return last.thenCompose(known -> committed);
     }
 
     private void forgetSettled() {
@@ -97,8 +96,8 @@ public final class LeaderPinWrites {
             term = current;
         }
         long applied = engine.appliedIndex();
-        Iterator<Long> indexes = inFlight.values().iterator();
-        while (indexes.hasNext() && indexes.next() <= applied) {
+        Iterator<CompletableFuture<Long>> indexes = inFlight.values().iterator();
+        while (indexes.hasNext() && indexes.next().getNow(Long.MAX_VALUE) <= applied) {
             indexes.remove();
         }
     }

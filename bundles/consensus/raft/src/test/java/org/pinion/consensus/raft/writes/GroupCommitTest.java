@@ -67,7 +67,8 @@ class GroupCommitTest {
         }
 
         @Override
-        public CompletionStage<Long> commit(PeerId to, UUID client, long number, List<? extends LogCommand> changes, Duration atMost) {
+        public CompletionStage<Long> commit(
+                PeerId to, UUID client, long number, List<? extends LogCommand> changes, Duration atMost) {
             assertThat(underWay.isDone() || groups.isEmpty())
                     .as("one group at a time")
                     .isTrue();
