@@ -133,7 +133,8 @@ final class PeerRecords {
         Supplier<Long> remaining = fields.number("remaining");
         Supplier<Long> underReplicated = fields.number("under_replicated");
         Supplier<Boolean> done = fields.bool("done");
+        Supplier<String> notice = fields.text("notice");
         fields.read();
-        return new PeerRemoval.Progress(moved.get(), remaining.get(), underReplicated.get(), done.get());
+        return new PeerRemoval.Progress(moved.get(), remaining.get(), underReplicated.get(), done.get(), notice.get());
     }
 }

@@ -40,6 +40,7 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.observations.OperationListener;
+import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.AllocationFilter;
 import org.slf4j.Logger;
@@ -81,6 +82,10 @@ public final class ClusterService {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<AllocationFilter> filters = List.of();
 
+    /** Asked who wants a pin. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    volatile List<OwnerSource> ownerSources = List.of();
+
     /** Registers the services and starts waiting for the components that the peer needs to become ready. */
     @Activate
     public ClusterService(
@@ -98,9 +103,9 @@ public final class ClusterService {
         heartbeat = new HeartbeatModule(peer);
         placement = new PlacementModule(peer, writer);
         placement.allocator().filterWith(() -> filters);
-        pinning = new PinningModule(peer, writer, placement);
+        pinning = new PinningModule(peer, writer, placement, () -> ownerSources);
         membership = new MembershipModule(peer, heartbeat, pinning::recoverSoon, this::shutDown);
-        backup = new BackupModule(peer, writer, placement);
+        backup = new BackupModule(peer, pinning);
         health = new HealthModule(context, peer, heartbeat, this::peerReady);
 
         services = new Registrations(context);

@@ -14,9 +14,8 @@
 package org.pinion.cluster.backup;
 
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
-import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.health.ProblemSource;
 
@@ -25,8 +24,8 @@ public final class BackupModule {
     private final PinsetImporter importer;
     private final PinsetBackups backups;
 
-    public BackupModule(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
-        importer = new PinsetImporter(peer, writer, placement);
+    public BackupModule(LocalPeer peer, PinningModule pinning) {
+        importer = new PinsetImporter(peer, pinning);
         backups = new PinsetBackups(peer);
     }
 

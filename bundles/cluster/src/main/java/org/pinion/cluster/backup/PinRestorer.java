@@ -13,47 +13,49 @@
  */
 package org.pinion.cluster.backup;
 
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.NonBlockingCalls;
-import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.owners.Ownership;
+import org.pinion.cluster.owners.SavedOwners;
+import org.pinion.cluster.pinning.PinRemover;
 import org.pinion.cluster.pinning.PinRules;
-import org.pinion.cluster.pinning.RequestMetadata;
-import org.pinion.cluster.placement.PinAllocator;
-import org.pinion.cluster.placement.PinMover;
-import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.cluster.pinning.PinWriter;
+import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.access.RequestedPins;
+import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinCodec;
 
 /** Writes pins from a backup or from another cluster into the pin set, changing them as little as possible. */
 final class PinRestorer {
-    private final PinsetWriter writer;
-    private final PinAllocator allocator;
-    private final PinMover mover;
-    private final NonBlockingCalls calls;
+    private final PinWriter pins;
+    private final PinRemover remover;
     private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
-    private final Part<RequestedPins> requests;
+    private final Part<PinCodec> codec;
 
-    PinRestorer(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
-        this.writer = writer;
-        allocator = placement.allocator();
-        mover = placement.mover();
+    PinRestorer(LocalPeer peer, PinningModule pinning) {
+        pins = pinning.pins();
+        remover = pinning.remover();
         config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
-        requests = peer.part(RequestedPins.class);
-        calls = new NonBlockingCalls(peer, config, consensus);
+        codec = peer.part(PinCodec.class);
     }
 
     /** Refuses writes on a peer in follower mode. */
@@ -62,30 +64,60 @@ final class PinRestorer {
     }
 
     /**
-     * Adapts a saved pin to this cluster. It gets default options where it has none. A stored pin keeps its
-     * allocations, which are newer than the saved ones, unless they are to be restored and enough of the saved peers
-     * are members.
+     * The restore of one pin.
+     *
+     * @param isNew whether the pin set lacks it
+     * @param changes whether there is anything to write
+     * @param moves whether its holders change
      */
-    Pin adapt(Pin saved, @Nullable Pin stored, boolean restoreAllocations) {
+    record Plan(boolean isNew, boolean changes, boolean moves, Supplier<CompletionStage<?>> write) {}
+
+    /** Brings back the owners of a saved pin, except in a dry run, and plans the write of the pin. Blocks. */
+    Plan plan(Pin saved, PinsetImport.Wishes wishes, Instant now) {
         Pin pin = saved.type() == PinType.DATA ? saved.withOptions(settings().withDefaults(saved.options())) : saved;
-        if (stored != null && PinRules.makesDirect(pin, stored)) {
-            return stored; // a direct pin would let garbage collection remove the blocks below the root
+        SavedOwners owners = new SavedOwners(pins.sources(), pin, now);
+        if (!wishes.dryRun()) {
+            owners.bringBack();
         }
-        if (RequestMetadata.isRequested(pin) || (stored != null && RequestMetadata.isRequested(stored))) {
-            pin = requests.get().restored(pin, stored);
-        }
-        boolean allocated = stored != null && !stored.isEverywhere() && !pin.isEverywhere();
-        return stored != null && allocated && !(restoreAllocations && hasEnoughMembers(pin))
-                ? pin.withAllocations(stored.allocations())
-                : pin;
+        Ownership all = owners.addTo(pins.read(pin.cid()));
+        Pin stored = all.stored();
+        Pin wanted = adapt(pin, all, wishes.replace());
+        boolean isSame = stored != null
+                && Arrays.equals(codec.get().encode(wanted), codec.get().encode(stored));
+        boolean lacksOwners =
+                wishes.dryRun() && !all.ids().containsAll(OwnerMarks.of(pin).listed());
+        return new Plan(
+                stored == null,
+                !isSame || lacksOwners,
+                stored != null && !stored.allocations().equals(wanted.allocations()),
+                () -> pins.change(pin.cid(), present -> put(pin, owners.addTo(present), present, wishes.replace())));
     }
 
-    /** Writes the result of {@link #adapt}, reallocated if its peers do not suit its replication factors. */
-    CompletionStage<Pin> put(Pin pin, @Nullable Pin stored) {
-        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
-            PinAllocator.Allocated placed = hasEnoughMembers(pin) && !isReduced(pin, stored) ? null : placed(pin);
-            return placed == null ? mover.write(pin, stored) : mover.write(placed, stored);
-        });
+    /** A stored pin keeps its allocations, which are newer than the saved ones, unless those are to be restored and are members. */
+    private Pin adapt(Pin saved, Ownership owners, boolean restoreAllocations) {
+        Pin stored = owners.stored();
+        Pin pin = pins.derive(owners, stored != null && owners.isShared() ? stored : saved);
+        if (pin.isEverywhere()) {
+            return saved.isEverywhere() ? pin.withAllocations(saved.allocations()) : pin;
+        }
+        Pin asSaved = pin.withAllocations(saved.allocations());
+        return stored != null && !stored.isEverywhere() && !(restoreAllocations && hasEnoughMembers(asSaved))
+                ? pin.withAllocations(stored.allocations())
+                : asSaved;
+    }
+
+    /** The pin is reallocated if its peers do not suit its replication factors. */
+    private CompletionStage<Pin> put(Pin saved, Ownership owners, Ownership present, boolean restoreAllocations) {
+        Pin pin = adapt(saved, owners, restoreAllocations);
+        return pins.put(
+                owners,
+                pin,
+                Objects.equals(owners.operators(), present.operators())
+                        ? PinWrite.Intent.OWNER
+                        : PinWrite.Intent.OPERATOR,
+                hasEnoughMembers(pin) && !isReduced(pin, owners.stored())
+                        ? PinWriter.Placing.AS_GIVEN
+                        : PinWriter.Placing.RESTORE);
     }
 
     private static boolean isReduced(Pin pin, @Nullable Pin stored) {
@@ -96,11 +128,17 @@ final class PinRestorer {
                 && max < pin.allocations().size();
     }
 
-    /** Removes a single pin. The shards of a meta pin are pins of their own and are removed separately. */
+    /** Whether an owner, such as a version of a name, keeps an operator from removing a pin. */
+    boolean isProtected(Pin pin) {
+        return pins.read(pin.cid()).protection().isPresent();
+    }
+
+    /** Removes a single pin unless it is gone. The shards of a meta pin are pins of their own and are removed separately. */
     CompletionStage<Pin> remove(Pin pin) {
-        return RequestMetadata.isRequested(pin)
-                ? requests.call(all -> all.endAll(pin.cid())).thenCompose(ended -> writer.logUnpin(pin))
-                : calls.call(() -> writer.logUnpin(pin));
+        return remover.unpinAlone(pin.cid())
+                .exceptionallyCompose(failure -> ClusterException.of(failure).code() == ErrorCode.NOT_FOUND
+                        ? CompletableFuture.completedFuture(pin)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private ClusterSettings settings() {
@@ -114,17 +152,5 @@ final class PinRestorer {
         List<PeerId> members = consensus.get().peers();
         return pin.allocations().stream().filter(members::contains).count()
                 >= pin.options().replicationMin();
-    }
-
-    /** Reallocates a pin; returns null if there are too few peers. */
-    private PinAllocator.@Nullable Allocated placed(Pin pin) {
-        try {
-            return allocator.allocate(pin, pin, Set.of(), settings());
-        } catch (ClusterException e) {
-            if (e.code() == ErrorCode.NOT_ENOUGH_PEERS) {
-                return null;
-            }
-            throw e;
-        }
     }
 }

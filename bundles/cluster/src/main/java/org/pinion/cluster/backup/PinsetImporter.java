@@ -16,28 +16,36 @@ package org.pinion.cluster.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
-import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.cluster.heartbeat.AgreedClock;
+import org.pinion.cluster.pinning.PinningModule;
+import org.pinion.cluster.pinning.ShardedPins;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.cluster.PinsetImport.Progress;
 import org.pinion.spi.cluster.PinsetImport.Wishes;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
@@ -46,7 +54,7 @@ import org.pinion.spi.state.PinText;
 final class PinsetImporter implements PinsetImport {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
     private static final int AT_ONCE = 2048;
-    /** Each move asks the holders for their status. */
+    /** Each move asks the holders for their status, and the removal of a shared pin takes a worker. */
     private static final int MOVES_AT_ONCE = 64;
     /** An import that replaces the pin set keeps 8 bytes of each pin in memory. */
     private static final int MAX_REPLACED = 8_000_000;
@@ -55,14 +63,16 @@ final class PinsetImporter implements PinsetImport {
     private final PinRestorer saved;
     private final Part<PinState> state;
     private final Part<PinText> text;
-    private final Part<PinCodec> codec;
+    private final AgreedClock clock;
+    private final ShardedPins shards;
 
-    PinsetImporter(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
-        saved = new PinRestorer(peer, writer, placement);
+    PinsetImporter(LocalPeer peer, PinningModule pinning) {
+        saved = new PinRestorer(peer, pinning);
         executors = peer.executors();
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);
-        codec = peer.part(PinCodec.class);
+        clock = new AgreedClock(peer);
+        shards = pinning.shards();
     }
 
     @Override
@@ -74,10 +84,18 @@ final class PinsetImporter implements PinsetImport {
     private final class Run implements Cursor<Progress> {
         private final InputStream source;
         private final Wishes wishes;
-        private final Deque<CompletionStage<Pin>> inFlight = new ArrayDeque<>();
+        private final Deque<CompletionStage<?>> inFlight = new ArrayDeque<>();
         private @Nullable PinFile file;
         private @Nullable Cursor<Pin> pins;
         private Fingerprints kept = Fingerprints.NONE;
+        private Instant now = Instant.MIN;
+
+        /** The cluster DAGs of the roots in the file that have not expired; null until a part needs them. */
+        private @Nullable Set<Cid> liveDags;
+
+        /** Shards that have expired, and were imported because a root may have outlived them. */
+        private final List<Cid> doubtfulShards = new ArrayList<>();
+
         private boolean removing;
         private boolean done;
         private long added;
@@ -119,12 +137,16 @@ final class PinsetImporter implements PinsetImport {
             } catch (ClusterException e) {
                 throw stopped(e);
             }
+            if (!doubtfulShards.isEmpty()) {
+                shards.retain(doubtfulShards);
+            }
             done = true;
             return progress();
         }
 
         private Cursor<Pin> open() {
             saved.checkWritable();
+            now = clock.now().orElse(Instant.MIN);
             PinFile read = read();
             file = read;
             if (read.size() == 0) {
@@ -170,15 +192,41 @@ final class PinsetImporter implements PinsetImport {
             return new ClusterException(cause.code(), text, cause);
         }
 
+        /** The parts of sharded content last as long as their root. */
         private boolean isExpired(Pin pin) {
-            return pin.isExpired(executors.clock().instant());
+            return pin.isExpired(now)
+                    && switch (pin.type()) {
+                        case CLUSTER_DAG -> !liveDags().contains(pin.cid());
+                        case SHARD -> liveDags().isEmpty();
+                        default -> true;
+                    };
+        }
+
+        private Set<Cid> liveDags() {
+            if (liveDags == null) {
+                Set<Cid> found = new HashSet<>();
+                try (Cursor<Pin> roots = Objects.requireNonNull(file)
+                        .pins()
+                        .filter(pin -> pin.type() == PinType.META && !pin.isExpired(now))) {
+                    for (Pin root = roots.next(); root != null; root = roots.next()) {
+                        Optional.ofNullable(root.reference()).ifPresent(found::add);
+                    }
+                }
+                liveDags = found;
+            }
+            return liveDags;
         }
 
         private void process(Pin pin) {
             if (removing) {
-                if (!kept.has(pin.cid())) {
+                if (kept.has(pin.cid())) {
+                    return;
+                }
+                if (saved.isProtected(pin)) {
+                    unchanged++;
+                } else {
                     removed++;
-                    write(() -> saved.remove(pin), AT_ONCE);
+                    write(() -> saved.remove(pin), OwnerMarks.isMarked(pin) ? MOVES_AT_ONCE : AT_ONCE);
                 }
                 return;
             }
@@ -186,26 +234,22 @@ final class PinsetImporter implements PinsetImport {
                 expired++;
                 return;
             }
-            Pin stored = state.get().get(pin.cid()).orElse(null);
-            Pin wanted = saved.adapt(pin, stored, wishes.replace());
-            if (stored == null) {
+            if (pin.type() == PinType.SHARD && pin.isExpired(now) && !wishes.dryRun()) {
+                doubtfulShards.add(pin.cid());
+            }
+            PinRestorer.Plan plan = saved.plan(pin, wishes, now);
+            if (plan.isNew()) {
                 added++;
-            } else if (isSame(wanted, stored)) {
+            } else if (!plan.changes()) {
                 unchanged++;
                 return;
             } else {
                 changed++;
             }
-            boolean moves = stored != null && !stored.allocations().equals(wanted.allocations());
-            write(() -> saved.put(wanted, stored), moves ? MOVES_AT_ONCE : AT_ONCE);
+            write(plan.write(), plan.moves() ? MOVES_AT_ONCE : AT_ONCE);
         }
 
-        private boolean isSame(Pin a, Pin b) {
-            PinCodec form = codec.get();
-            return Arrays.equals(form.encode(a), form.encode(b));
-        }
-
-        private void write(Supplier<CompletionStage<Pin>> change, int atOnce) {
+        private void write(Supplier<CompletionStage<?>> change, int atOnce) {
             if (wishes.dryRun()) {
                 return;
             }

@@ -15,15 +15,22 @@ package org.pinion.cluster.common;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.observations.Span;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,52 +40,90 @@ public final class PinsetWriter {
 
     private final Executors executors;
     private final Part<Consensus> consensus;
+    private final Part<PinState> state;
     private final Supplier<List<OperationListener>> listeners;
 
     /** {@code listeners} is asked at every write, because listeners come and go. */
     public PinsetWriter(LocalPeer peer, Supplier<List<OperationListener>> listeners) {
         executors = peer.executors();
         consensus = peer.part(Consensus.class);
+        state = peer.part(PinState.class);
         this.listeners = listeners;
     }
 
-    /** Writes a pin unchanged, and completes with it once it is durable. */
-    public CompletionStage<Pin> logPin(Pin pin) {
-        Consensus consensus = this.consensus.get();
-        LOG.debug("pinning {} on {}", pin.cid(), pin.isEverywhere() ? "all peers" : pin.allocations());
-        return commit("LogPin", pin, () -> consensus.logPin(pin));
+    /** Reads what a write depends on. */
+    public PinVersions read(Cid cid) {
+        return consensus.get() instanceof ConditionalConsensus conditional
+                ? conditional.read(cid)
+                : PinVersions.of(cid, state.get().get(cid).orElse(null));
     }
 
-    /** Removes one pin, but not the shards that may belong to it, and completes with it once that is durable. */
-    public CompletionStage<Pin> logUnpin(Pin pin) {
-        Consensus consensus = this.consensus.get();
-        return commit("LogUnpin", pin, () -> consensus.logUnpin(pin));
+    /** False while this peer knows that it lacks changes of the pin set. Never blocks. */
+    public boolean isCaughtUp() {
+        Consensus current = consensus.now();
+        return current instanceof ConditionalConsensus conditional ? conditional.isCaughtUp() : current != null;
     }
 
-    private CompletionStage<Pin> commit(String name, Pin pin, Supplier<CompletionStage<Void>> change) {
+    /** Completes with the pin once the write is durable, or fails with {@link WriteConflictException}. */
+    public CompletionStage<Pin> write(PinWrite write) {
+        Pin pin = write.pin();
+        boolean removes = write.intent() == PinWrite.Intent.REMOVE;
+        if (!removes) {
+            LOG.debug("pinning {} on {}", pin.cid(), pin.isEverywhere() ? "all peers" : pin.allocations());
+        }
+        return commit(removes ? "LogUnpin" : "LogPin", pin, () -> submit(write)).thenApply(applied -> {
+            if (!applied) {
+                throw new WriteConflictException(pin.cid());
+            }
+            return pin;
+        });
+    }
+
+    /** As {@link #write}, but completes with false after a conflict. */
+    public CompletionStage<Boolean> tryWrite(PinWrite write) {
+        return write(write).handle((written, failure) -> {
+            if (failure != null && !WriteConflictException.caused(failure)) {
+                throw ClusterException.of(failure);
+            }
+            return failure == null;
+        });
+    }
+
+    private CompletionStage<Boolean> submit(PinWrite write) {
+        Consensus current = consensus.get();
+        if (current instanceof ConditionalConsensus conditional) {
+            return conditional.write(write);
+        }
+        Pin pin = write.pin();
+        if (!read(pin.cid()).equals(write.read())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return (write.intent() == PinWrite.Intent.REMOVE ? current.logUnpin(pin) : current.logPin(pin))
+                .thenApply(done -> true);
+    }
+
+    private CompletionStage<Boolean> commit(String name, Pin pin, Supplier<CompletionStage<Boolean>> change) {
         List<OperationListener> hear = listeners.get();
         if (hear.isEmpty()) {
-            return change.get().thenApply(done -> pin);
+            return change.get();
         }
         long began = executors.nanoTime();
         Span span = Span.begin(hear);
         Span before = Span.enter(span);
         try {
-            return change.get()
-                    .whenComplete((done, failure) -> {
-                        Operation ended = new Operation(
-                                        Operation.Kind.CONSENSUS,
-                                        "consensus",
-                                        name,
-                                        "",
-                                        failure == null ? "ok" : "error",
-                                        Duration.ofNanos(executors.nanoTime() - began),
-                                        0,
-                                        0)
-                                .in(span, pin.cid().toString());
-                        hear.forEach(listener -> listener.ended(ended));
-                    })
-                    .thenApply(done -> pin);
+            return change.get().whenComplete((done, failure) -> {
+                Operation ended = new Operation(
+                                Operation.Kind.CONSENSUS,
+                                "consensus",
+                                name,
+                                "",
+                                failure == null ? "ok" : "error",
+                                Duration.ofNanos(executors.nanoTime() - began),
+                                0,
+                                0)
+                        .in(span, pin.cid().toString());
+                hear.forEach(listener -> listener.ended(ended));
+            });
         } finally {
             Span.enter(before);
         }

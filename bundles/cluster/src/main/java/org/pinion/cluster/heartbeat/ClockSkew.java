@@ -14,7 +14,6 @@
 package org.pinion.cluster.heartbeat;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,14 +86,6 @@ public final class ClockSkew implements ProblemSource {
         others.forEach(other -> all.add(apart.getOrDefault(other, Duration.ZERO)));
         all.sort(null);
         return all.get((all.size() - 1) / 2);
-    }
-
-    /** The time to use for irreversible actions: this peer's, or the median of all members if that is earlier. */
-    public Instant cautiousNow() {
-        Instant now = executors.clock().instant();
-        List<PeerId> others = otherMembers();
-        Duration middle = medianOffset(others, offsets(others));
-        return middle.isNegative() ? now.plus(middle) : now;
     }
 
     @Override

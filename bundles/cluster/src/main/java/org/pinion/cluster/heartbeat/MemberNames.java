@@ -105,6 +105,21 @@ public final class MemberNames implements PeerNames, MetricListener, AlertListen
                 .toList();
     }
 
+    /** The other trusted members that this peer has ever heard, also before its start, unless retired or removed. */
+    List<PeerId> otherWriters() {
+        ReplicaController states = controller.now();
+        Set<PeerId> all = new TreeSet<>(known());
+        all.addAll(stored.peers());
+        if (states != null) {
+            all.stream().filter(states::wasRemoved).forEach(stored::remove);
+            all.removeIf(peer -> states.isRetired(peer) || states.wasRemoved(peer));
+        }
+        all.remove(self);
+        return all.stream()
+                .filter(boundary.members().and(trust.get()::isTrusted))
+                .toList();
+    }
+
     private List<PeerId> known() {
         Set<PeerId> all = new TreeSet<>(Comparator.comparing(PeerId::toString));
         synchronized (seen) {

@@ -19,6 +19,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
@@ -97,6 +98,24 @@ final class StoredPeerNames {
             }
             next.remove(dropped);
         }
+        save(next);
+        return true;
+    }
+
+    /** The peers whose names are stored. */
+    Set<PeerId> peers() {
+        return names == null && store.now() == null ? Set.of() : all().keySet();
+    }
+
+    synchronized void remove(PeerId peer) {
+        if (peers().contains(peer)) {
+            Map<PeerId, String> next = new LinkedHashMap<>(all());
+            next.remove(peer);
+            save(next);
+        }
+    }
+
+    private void save(Map<PeerId, String> next) {
         StringBuilder row = new StringBuilder();
         next.forEach((id, text) -> row.append(id)
                 .append(' ')
@@ -108,7 +127,6 @@ final class StoredPeerNames {
                                 .put(Space.META, KEY, row.toString().getBytes(UTF_8)),
                         Datastore.Durability.LATER);
         names = next;
-        return true;
     }
 
     private Map<PeerId, String> all() {

@@ -209,10 +209,12 @@ final class PeerRemover implements PeerRemoval {
                     return progress;
                 }
             }
-            if (refusal != null && progress.moved() + progress.underReplicated() == 0) {
+            if (refusal != null
+                    && progress.moved() + progress.underReplicated() == 0
+                    && progress.notice().isEmpty()) {
                 throw refusal;
             }
-            return new Progress(progress.moved(), 0, progress.underReplicated(), refusal == null);
+            return new Progress(progress.moved(), 0, progress.underReplicated(), refusal == null, progress.notice());
         }
 
         /** Takes one step, and returns whether another follows. */
@@ -282,7 +284,8 @@ final class PeerRemover implements PeerRemoval {
                     before.moved() + pass.progress().moved(),
                     0,
                     before.underReplicated() + pass.progress().underReplicated(),
-                    false);
+                    false,
+                    before.notice());
             if (!pass.isDone()) {
                 return;
             }

@@ -14,28 +14,17 @@
 package org.pinion.cluster.pinning;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
-import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.IntervalTimer;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.heartbeat.ClockSkew;
-import org.pinion.cluster.placement.WorkSharing;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
-import org.pinion.spi.PinType;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PeriodicRecovery;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.state.PinIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,12 +36,9 @@ final class PinMaintenance {
     /** A peer that pings may still be unable to write, so any peer unpins what expired this many intervals ago. */
     private static final int OVERDUE_INTERVALS = 3;
 
-    private final Part<ClusterConfig> config;
-    private final WorkSharing sharing;
-    private final Part<PinIndexes> indexes;
     private final Part<PinTracker> tracker;
-    private final PinsetService pinset;
-    private final ClockSkew clocks;
+    private final PinExpiry expiry;
+    private final ShardedPins shards;
     private final Lane lane;
     private final IntervalTimer recoverTimer;
     private final IntervalTimer syncTimer;
@@ -60,13 +46,10 @@ final class PinMaintenance {
     private final AtomicBoolean asked = new AtomicBoolean();
     private boolean started;
 
-    PinMaintenance(LocalPeer peer, PinsetService pinset) {
-        config = peer.part(ClusterConfig.class);
-        sharing = new WorkSharing(peer);
-        indexes = peer.part(PinIndexes.class);
+    PinMaintenance(LocalPeer peer, PinExpiry expiry, ShardedPins shards) {
         tracker = peer.part(PinTracker.class);
-        this.pinset = pinset;
-        clocks = new ClockSkew(peer);
+        this.expiry = expiry;
+        this.shards = shards;
         lane = peer.executors().lane("cluster.upkeep", MAX_QUEUED);
         recoverTimer = new IntervalTimer(peer, lane, ClusterSettings::pinRecoverInterval, FALLBACK);
         syncTimer = new IntervalTimer(peer, lane, ClusterSettings::stateSyncInterval, FALLBACK);
@@ -118,7 +101,7 @@ final class PinMaintenance {
 
     private void syncPeriodically() {
         unpinExpired();
-        pinset.shards().releaseRetained();
+        shards.releaseRetained();
         syncTimer.schedule(this::syncPeriodically);
     }
 
@@ -142,40 +125,10 @@ final class PinMaintenance {
 
     /** Unpins the expired pins that this peer is responsible for, and those that the responsible peer has left. */
     void unpinExpired() {
-        PinIndexes indexes = this.indexes.now();
-        if (indexes == null || this.config.get().settings().followerMode()) {
-            return;
-        }
-        Instant now = clocks.cautiousNow();
-        try (Cursor<Pin> expired = indexes.expiredBefore(now)) {
-            Predicate<Cid> mine = sharing.mine(Set.of());
-            Instant overdue = now.minus(syncTimer.interval().multipliedBy(OVERDUE_INTERVALS));
-            for (Pin pin = expired.next(); pin != null && !stopped; pin = expired.next()) {
-                // Shards and cluster DAGs are unpinned together with their meta pin.
-                boolean whole = pin.type() == PinType.DATA || pin.type() == PinType.META;
-                if (whole && (pin.isExpired(overdue) || mine.test(pin.cid())) && isStillExpired(pin.cid(), now)) {
-                    unpin(pin);
-                }
-            }
+        try {
+            expiry.removePins(syncTimer.interval().multipliedBy(OVERDUE_INTERVALS), () -> stopped);
         } catch (RuntimeException e) {
             LOG.warn("cannot check for expired pins: {}", ClusterException.of(e).getMessage());
-        }
-    }
-
-    /** The pin may have been extended or removed since the cursor was opened. */
-    private boolean isStillExpired(Cid cid, Instant now) {
-        return pinset.get(cid).filter(pin -> pin.isExpired(now)).isPresent();
-    }
-
-    private void unpin(Pin pin) {
-        try {
-            BlockingWaits.awaitWrite(pinset.remove(pin.cid()));
-            LOG.info("unpinned {}: it expired at {}", pin.cid(), pin.options().expireAt());
-        } catch (RuntimeException e) {
-            LOG.warn(
-                    "expired {} cannot be unpinned: {}",
-                    pin.cid(),
-                    ClusterException.of(e).getMessage());
         }
     }
 

@@ -61,11 +61,15 @@ public final class PinRules {
         return prepared;
     }
 
-    private static void checkRepin(Pin pin, Pin existing) {
-        if (existing.type() != pin.type()) {
+    static void checkSameType(Pin pin, @Nullable Pin existing) {
+        if (existing != null && existing.type() != pin.type()) {
             throw refused("cannot repin CID with different tracking method, clear state with pin rm to proceed. New: "
                     + pin.type().text() + ". Was: " + existing.type().text());
         }
+    }
+
+    private static void checkRepin(Pin pin, Pin existing) {
+        checkSameType(pin, existing);
         checkStaysRecursive(pin, existing);
         switch (pin.type()) {
             case DATA -> check(pin.reference() == null, "data pins should not reference other pins");
@@ -91,7 +95,7 @@ public final class PinRules {
     }
 
     /** Whether a direct pin would replace a recursive one. */
-    public static boolean makesDirect(Pin pin, Pin existing) {
+    private static boolean makesDirect(Pin pin, Pin existing) {
         return PinMode.ofDepth(existing.maxDepth()) == PinMode.RECURSIVE
                 && pin.type() == PinType.DATA
                 && (pin.options().mode() == PinMode.DIRECT || pin.maxDepth() == 0);

@@ -13,24 +13,59 @@
  */
 package org.pinion.cluster.pinning;
 
+import java.util.List;
+import java.util.function.Supplier;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.owners.OwnerSources;
 import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.RequestedPinStore;
+import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.owner.OwnerSource;
+import org.pinion.spi.owner.PinOwners;
 
 /** Assembles this package: the {@link Pinset} service and the periodic maintenance of the pin set. */
 public final class PinningModule {
     private final PinsetService pinset;
-    private final RequestedPinWriter requested;
+    private final PinWriter pins;
+    private final PinRemover remover;
+    private final OwnerReconciler reconciler;
+    private final OwnerUpkeep upkeep;
+    private final OwnerService owners;
     private final PinMaintenance maintenance;
 
-    public PinningModule(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
-        pinset = new PinsetService(peer, writer, placement);
-        requested = new RequestedPinWriter(peer, pinset);
-        maintenance = new PinMaintenance(peer, pinset);
+    public PinningModule(
+            LocalPeer peer, PinsetWriter writer, PlacementModule placement, Supplier<List<OwnerSource>> sources) {
+        ShardedPins shards = new ShardedPins(peer, writer);
+        pins = new PinWriter(peer, writer, placement, new OwnerSources(sources));
+        remover = new PinRemover(peer, pins, shards);
+        pinset = new PinsetService(peer, pins, remover, shards, placement.allocator());
+        reconciler = new OwnerReconciler(peer, writer, pins, remover);
+        PinExpiry expiry = new PinExpiry(peer, pins.sources(), reconciler);
+        upkeep = new OwnerUpkeep(peer, pins, reconciler, expiry);
+        owners = new OwnerService(peer, pins, shards, reconciler, upkeep);
+        maintenance = new PinMaintenance(peer, expiry, shards);
+    }
+
+    public PinsetService pinset() {
+        return pinset;
+    }
+
+    PinMaintenance maintenance() {
+        return maintenance;
+    }
+
+    public PinWriter pins() {
+        return pins;
+    }
+
+    public PinRemover remover() {
+        return remover;
     }
 
     public ShardedPins shards() {
@@ -40,10 +75,14 @@ public final class PinningModule {
     public void register(Registrations services) {
         services.add(Pinset.class, pinset);
         services.add(PinMerger.class, pinset);
-        services.add(RequestedPinStore.class, requested);
+        services.add(PinsetListener.class, upkeep);
+        services.add(PinOwners.class, owners);
+        services.add(RequestedPinStore.class, new RequestedPinsAdapter(pinset, pins, owners), RequestedPins.class);
+        services.add(EndpointProvider.class, new OwnerEndpoints(pinset, pins));
     }
 
     public void peerReady() {
+        reconciler.peerReady();
         maintenance.start();
     }
 
@@ -57,6 +96,7 @@ public final class PinningModule {
     }
 
     public void close() {
+        upkeep.close();
         maintenance.close();
         pinset.shards().close();
     }

@@ -16,16 +16,15 @@ package org.pinion.cluster.pinning;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.NonBlockingCalls;
-import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.owners.Ownership;
 import org.pinion.cluster.placement.PinAllocator;
-import org.pinion.cluster.placement.PinMover;
-import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -34,136 +33,173 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.PinType;
-import org.pinion.spi.access.RequestedPins;
-import org.pinion.spi.allocator.Allocator;
-import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.cluster.RequestedPinStore;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
-import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinState;
 
-/** Implements {@link Pinset} and {@link PinMerger}: validates, allocates and writes pins, and removes them. */
+/** Implements {@link Pinset} and {@link PinMerger}: the operator's commands, which change only the operator's terms. */
 public final class PinsetService implements Pinset, PinMerger {
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<PinState> state;
     private final Part<IpfsSwarm> swarm;
-    private final Part<RequestedPins> requests;
+
     private final NonBlockingCalls calls;
     private final ShardedPins shards;
     private final Part<Denylist> denylist;
-    private final PinsetWriter writer;
+    private final PinWriter pins;
     private final PinAllocator allocator;
-    private final PinMover mover;
-    private final ClaimedPins claimed;
+    private final PinRemover remover;
 
-    public PinsetService(LocalPeer peer, PinsetWriter writer, PlacementModule placement) {
+    PinsetService(LocalPeer peer, PinWriter pins, PinRemover remover, ShardedPins shards, PinAllocator allocator) {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         state = peer.part(PinState.class);
         swarm = peer.part(IpfsSwarm.class);
-        requests = peer.part(RequestedPins.class);
-        calls = new NonBlockingCalls(
-                peer, config, state, peer.part(Consensus.class), peer.part(Monitor.class), peer.part(Allocator.class));
-        shards = new ShardedPins(peer);
         denylist = peer.part(Denylist.class);
-        this.writer = writer;
-        allocator = placement.allocator();
-        mover = placement.mover();
-        claimed = new ClaimedPins(peer.part(PinClaims.class));
+        calls = pins.calls();
+        this.pins = pins;
+        this.remover = remover;
+        this.shards = shards;
+        this.allocator = allocator;
     }
 
     @Override
     public CompletionStage<Pin> pin(Pin pin) {
-        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
-            PinRules.checkWritable(config.get().settings());
-            Cid source = pin.options().pinUpdate();
-            Pin existing = state.get().get(pin.cid()).orElse(null);
-            if (source == null || source.equals(pin.cid())) {
-                return pin(claimed.takenOverUnlessClaimed(pin), existing);
-            }
-            Pin updated = PinRules.update(stored(source), pin.cid(), pin.options(), now());
-            PinRules.checkStaysRecursive(updated, existing);
-            refuseIfBlocked(updated, existing);
-            Pin own = ClaimedPins.takenOver(RequestMetadata.strip(updated));
-            return existing != null && RequestMetadata.isRequested(existing)
-                    ? pin(own, existing)
-                    : mover.write(own, existing);
-        });
+        return pins.change(pin.cid(), ownership -> pin(OwnerMarks.strip(pin), ownership));
     }
 
-    private CompletionStage<Pin> pin(Pin pin, @Nullable Pin existing) {
-        ClusterSettings settings = config.get().settings();
-        return place(withRequests(PinRules.prepare(pin, existing, settings, now()), existing), existing, settings);
-    }
-
-    /** An operator's pin neither brings requests of its own nor weakens those of the stored pin. */
-    private Pin withRequests(Pin pin, @Nullable Pin existing) {
-        Pin own = RequestMetadata.strip(pin);
-        return existing != null && RequestMetadata.isRequested(existing)
-                ? requests.get().withRequests(own, existing)
-                : own;
-    }
-
-    /** Implements {@link RequestedPinStore#write}. */
-    CompletionStage<Pin> writeRequested(Pin pin) {
-        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
-            ClusterSettings settings = config.get().settings();
-            PinRules.checkWritable(settings);
-            Pin existing = state.get().get(pin.cid()).orElse(null);
-            Pin prepared = PinRules.prepare(pin, existing, settings, now());
-            if (existing == null) {
-                return place(prepared, null, settings);
-            }
-            Instant created = existing.timestamp();
-            Pin changed = created == null || pin.maxDepth() != existing.maxDepth()
-                    ? prepared
-                    : prepared.withTimestamp(created);
-            return change(pin, changed, existing, settings);
-        });
-    }
-
-    /** A change such as a new name needs no allocation, so it succeeds while holders are unreachable. */
-    private CompletionStage<Pin> change(Pin request, Pin changed, Pin existing, ClusterSettings settings) {
-        return MergeRules.keepsPlacement(request, changed, existing)
-                ? writer.logPin(allocator.validate(changed).withAllocations(existing.allocations()))
-                : place(changed, existing, settings);
-    }
-
-    private CompletionStage<Pin> place(Pin pin, @Nullable Pin existing, ClusterSettings settings) {
-        refuseIfBlocked(pin, existing);
-        Pin prepared = allocator.validate(pin);
-        if (prepared.type() == PinType.META || !prepared.allocations().isEmpty() || prepared.isEverywhere()) {
-            return mover.write(prepared, existing);
+    private CompletionStage<Pin> pin(Pin pin, Ownership ownership) {
+        Cid source = pin.options().pinUpdate();
+        if (source == null || source.equals(pin.cid())) {
+            PinRules.checkSameType(pin, ownership.stored());
+            return put(
+                    ownership,
+                    PinRules.prepare(pin, ownership.operators(), config.get().settings(), now()),
+                    PinWriter.Placing.ALLOCATE);
         }
-        return mover.write(allocator.allocate(prepared, existing, Set.of(), settings), existing);
+        Pin updated = PinRules.update(template(source), pin.cid(), pin.options(), now());
+        PinRules.checkStaysRecursive(updated, ownership.operators());
+        if (ownership.isShared()) {
+            PinRules.checkSameType(updated, ownership.stored());
+        }
+        return put(ownership, updated, ownership.isShared() ? PinWriter.Placing.ALLOCATE : PinWriter.Placing.AS_GIVEN);
+    }
+
+    /** What {@code pin update} copies: the pin on the holders of the old blocks, but with the operator's own expiry. */
+    private Pin template(Cid source) {
+        Pin stored = stored(source);
+        Pin own = OwnerMarks.of(stored).operators();
+        Pin copy = inherited(stored);
+        return own == null
+                ? copy
+                : copy.withOptions(copy.options().toBuilder()
+                        .expireAt(own.options().expireAt())
+                        .build());
+    }
+
+    /** What the operator starts from in a pin that only others own. Their expiry is not the operator's. */
+    private static Pin inherited(Pin stored) {
+        return ShardedPins.withoutExpiry(OwnerMarks.strip(stored));
+    }
+
+    /** Writes the pin with these terms of the operator. */
+    private CompletionStage<Pin> put(Ownership read, Pin own, PinWriter.Placing placing) {
+        pins.refuseIfBlocked(read);
+        Ownership ownership =
+                read.withOperators(read.isShared() ? own.withAllocations(ownHolders(own, read.operators())) : own);
+        Pin pin = PinWriter.placedLike(pins.derive(ownership, own), own);
+        Supplier<CompletionStage<Pin>> put = () -> pins.put(ownership, pin, PinWrite.Intent.OPERATOR, placing);
+        return read.stored() == null ? put.get() : shards.afterRenewing(pin, put);
+    }
+
+    /** Where the operator's copies are to stay when the other owners have ended. */
+    private static List<PeerId> ownHolders(Pin own, @Nullable Pin earlier) {
+        return Stream.of(
+                        own.allocations(),
+                        own.options().userAllocations(),
+                        earlier == null ? List.<PeerId>of() : earlier.allocations())
+                .flatMap(List::stream)
+                .distinct()
+                .limit(Math.max(0, own.options().replicationMax()))
+                .toList();
     }
 
     @Override
     public CompletionStage<Result> merge(Pin pin, PinMerge merge) {
-        return calls.callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
-            ClusterSettings settings = config.get().settings();
-            PinRules.checkWritable(settings);
-            Pin existing = state.get().get(pin.cid()).orElse(null);
-            if (existing == null || existing.isExpired(now())) {
-                return pin(pin).thenApply(written -> new Result(written, false));
+        return pins.change(pin.cid(), ownership -> merge(OwnerMarks.strip(pin), merge, ownership));
+    }
+
+    private CompletionStage<Result> merge(Pin pin, PinMerge merge, Ownership ownership) {
+        Pin stored = ownership.stored();
+        if (stored == null || stored.isExpired(now())) {
+            return pin(pin, ownership).thenApply(written -> new Result(written, false));
+        }
+        Pin own = ownership.operators();
+        boolean isNew = own == null || own.isExpired(now());
+        // A new owner who names no mode gets the default, and not the direct pin of somebody else.
+        Pin merged = MergeRules.merge(
+                pin,
+                own == null || isNew ? inherited(stored) : own,
+                isNew && stored.maxDepth() == 0 ? new PinMerge(merge.cleared(), false) : merge,
+                config.get().settings(),
+                now());
+        // An add has just stored blocks, which need a live holder.
+        return put(ownership, merged, pin.allocations().isEmpty() ? PinWriter.Placing.KEEP : PinWriter.Placing.ALLOCATE)
+                .thenApply(written -> new Result(written, true));
+    }
+
+    @Override
+    public CompletionStage<Result> edit(Pin pin, PinMerge merge) {
+        Cid cid = pin.cid();
+        return pins.<Optional<Result>>change(
+                        cid,
+                        ownership -> ownership.operators() == null
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : merge(OwnerMarks.strip(pin), merge, ownership).thenApply(Optional::of))
+                .thenCompose(merged -> merged.isPresent()
+                        ? CompletableFuture.completedFuture(merged.get())
+                        : pins.onWorker(() -> CompletableFuture.completedFuture(editFirstOwner(pin, merge))));
+    }
+
+    private Result editFirstOwner(Pin pin, PinMerge merge) {
+        Cid cid = stored(pin.cid()).cid();
+        Ownership ownership = pins.read(cid);
+        PinOwner owner =
+                ownership.owners().isEmpty() ? null : ownership.owners().get(0);
+        if (owner == null
+                || !pins.sources()
+                        .require(owner.id().kind(), cid)
+                        .edit(cid, owner.id().id(), merge.apply(pin.options(), owner.terms()))) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "the owners of " + cid
+                            + " cannot be given these options; \"pin owners\" lists them, and \"pin add\" adds a pin of your own");
+        }
+        return new Result(stored(cid), true);
+    }
+
+    /** Makes the operator an owner, with the pin's current terms, in place of the owners that this peer has no record of. */
+    CompletionStage<Pin> adopt(Cid cid) {
+        return pins.change(cid, ownership -> {
+            Pin own = OwnerMarks.strip(stored(cid)).withAllocations(List.of());
+            if (ownership.unknown().isEmpty()) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST,
+                        "all owners of " + cid + " are known; \"pin add\" makes the operator one of them");
             }
-            Pin operators =
-                    RequestMetadata.isRequested(existing) ? requests.get().operatorsPin(existing) : existing;
-            Pin merged = withRequests(
-                    ClaimedPins.takenOver(MergeRules.merge(pin, operators, merge, settings, now())), existing);
-            return change(pin, merged, existing, settings).thenApply(written -> new Result(written, true));
+            return put(ownership.without(ownership.unknown()::containsKey), own, PinWriter.Placing.KEEP);
         });
     }
 
@@ -199,14 +235,6 @@ public final class PinsetService implements Pinset, PinMerger {
                 : swarm.call(node -> node.resolve(parsed.toString()));
     }
 
-    /** A pin that exists can still be changed, for example to let it expire. */
-    private void refuseIfBlocked(Pin pin, @Nullable Pin existing) {
-        Denylist rules = existing == null ? denylist.now() : null;
-        if (rules != null) {
-            rules.check(pin.cid());
-        }
-    }
-
     String unblocked(String path) {
         Denylist rules = denylist.now();
         if (rules != null && parse(path).bareCid().isEmpty()) {
@@ -226,33 +254,7 @@ public final class PinsetService implements Pinset, PinMerger {
 
     @Override
     public CompletionStage<Pin> unpin(Cid cid) {
-        return calls.call(() -> {
-            PinRules.checkWritable(config.get().settings());
-            Pin pin = stored(cid);
-            claimed.checkRemovable(cid);
-            return RequestMetadata.isRequested(pin)
-                    ? requests.call(all -> all.endAll(cid)).thenCompose(ended -> remove(pin))
-                    : remove(pin);
-        });
-    }
-
-    /** Unpins without ending requests, so that a request that has just been made gets its pin again. */
-    CompletionStage<Pin> remove(Cid cid) {
-        return calls.call(() -> {
-            PinRules.checkWritable(config.get().settings());
-            claimed.checkRemovable(cid);
-            return remove(stored(cid));
-        });
-    }
-
-    private CompletionStage<Pin> remove(Pin pin) {
-        return switch (pin.type()) {
-            case DATA, BAD -> writer.logUnpin(pin);
-            case SHARD -> throw PinRules.refused("cannot unpin a shard directly. Unpin content root CID instead");
-            case CLUSTER_DAG ->
-                throw PinRules.refused("cannot unpin a Cluster DAG directly. Unpin content root CID instead");
-            case META -> shards.unpin(pin);
-        };
+        return remover.unpin(cid);
     }
 
     /** The operations on sharded content. */

@@ -16,26 +16,36 @@ package org.pinion.cluster.pinning;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.common.WriteConflictException;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Executors;
@@ -48,7 +58,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists and unpins the parts of sharded content. Files with a common prefix share their first shards, so a shard is
+ * The parts of sharded content, whose owners are the roots that list them. Files with a common prefix share their first shards, so a shard is
  * unpinned only if every other cluster DAG could be read and none lists it. Shards in doubt are retained and checked
  * again later. One removal runs at a time.
  */
@@ -57,6 +67,7 @@ public final class ShardedPins {
     private static final Duration READ = Duration.ofSeconds(10);
     private static final Duration READ_OWN = Duration.ofMinutes(2);
     private static final int READS_AT_ONCE = 8;
+    private static final int MAX_ATTEMPTS = 5;
     private static final int MAX_CALLS = 1024;
     private static final int KEPT_AT_ONCE = 10_000;
     /** Shards are pinned before the DAG that lists them, so younger shards may belong to an add that is in progress. */
@@ -67,16 +78,18 @@ public final class ShardedPins {
 
     private final Executors executors;
     private final Part<ClusterConfig> config;
-    private final Part<Consensus> consensus;
+    private final PinsetWriter writer;
+    private final Part<AuditLog> audit;
     private final Part<PinState> state;
     private final Part<IpfsBlocks> blocks;
     private final Part<Datastore> datastore;
     private final Workers workers;
 
-    public ShardedPins(LocalPeer peer) {
+    public ShardedPins(LocalPeer peer, PinsetWriter writer) {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
-        consensus = peer.part(Consensus.class);
+        this.writer = writer;
+        audit = peer.part(AuditLog.class);
         state = peer.part(PinState.class);
         blocks = peer.part(IpfsBlocks.class);
         datastore = peer.part(Datastore.class);
@@ -119,12 +132,68 @@ public final class ShardedPins {
         });
     }
 
-    /** Unpins sharded content; completes with its meta pin. */
-    CompletionStage<Pin> unpin(Pin meta) {
-        return workers.call("too many concurrent calls", () -> unpinNow(meta));
+    /** Whether a pin is a shard or a cluster DAG. It lives as long as a root needs it, whatever its own expiry says. */
+    public static boolean isPart(Pin pin) {
+        return pin.type() == PinType.SHARD || pin.type() == PinType.CLUSTER_DAG;
     }
 
-    private Pin unpinNow(Pin meta) {
+    static Pin withoutExpiry(Pin pin) {
+        return pin.withOptions(pin.options().toBuilder().expireAt(null).build());
+    }
+
+    /** The roots whose content includes a part. It reads every cluster DAG, and blocks. */
+    List<Pin> roots(Pin part) {
+        List<Pin> roots = new ArrayList<>();
+        try (Cursor<Pin> metas = state.get().list(null).filter(pin -> pin.type() == PinType.META)) {
+            for (Pin meta = metas.next(); meta != null; meta = metas.next()) {
+                if (BlockingWaits.await(all(meta), READ).stream()
+                        .anyMatch(one -> one.cid().equals(part.cid()))) {
+                    roots.add(meta);
+                }
+            }
+        }
+        return roots;
+    }
+
+    /**
+     * Writes the parts of a root again, and then runs the write of the root. Under CRDT that write survives a concurrent unpin, so the parts
+     * must too. Those that would expire before the root lose their expiry, which other releases heed.
+     */
+    CompletionStage<Pin> afterRenewing(Pin root, Supplier<CompletionStage<Pin>> write) {
+        if (root.type() != PinType.META) {
+            return write.get();
+        }
+        Instant end = Objects.requireNonNullElse(root.options().expireAt(), Instant.MAX)
+                .truncatedTo(ChronoUnit.SECONDS);
+        return workers.<CompletionStage<Pin>>call("too many concurrent calls", () -> {
+                    readableParts(root)
+                            .forEach(part -> rewrite(
+                                    part,
+                                    PinWrite.Intent.OPERATOR,
+                                    stored -> stored.isExpired(end) ? withoutExpiry(stored) : stored));
+                    return write.get();
+                })
+                .thenCompose(written -> written);
+    }
+
+    /** A root can be changed while its cluster DAG cannot be read. */
+    private List<Pin> readableParts(Pin root) {
+        try {
+            return BlockingWaits.await(all(root), READ).stream()
+                    .filter(ShardedPins::isPart)
+                    .toList();
+        } catch (ClusterException e) {
+            LOG.warn("the shards of {} are not written again with it: {}", root.cid(), e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** Unpins sharded content, beginning with {@code removeRoot}; completes with its meta pin. */
+    CompletionStage<Pin> unpin(Pin meta, Supplier<CompletionStage<Pin>> removeRoot) {
+        return workers.call("too many concurrent calls", () -> unpinNow(meta, removeRoot));
+    }
+
+    private Pin unpinNow(Pin meta, Supplier<CompletionStage<Pin>> removeRoot) {
         List<Pin> all = BlockingWaits.await(all(meta), READ_OWN);
         List<Pin> shards = all.subList(0, all.size() - 2);
         Pin dag = all.get(all.size() - 2);
@@ -139,8 +208,11 @@ public final class ShardedPins {
                 free.add(shard);
             }
         }
+        // The root goes first, because a new owner can still prevent that. After a crash, the recorded parts follow
+        // later.
+        retain(all.stream().filter(ShardedPins::isPart).map(Pin::cid).toList());
+        BlockingWaits.awaitWrite(removeRoot.get());
         if (!kept.isEmpty()) {
-            remember(kept);
             LOG.warn(
                     "{} of {} shards of {} stay pinned for now: {}; they are checked again every state_sync_interval",
                     kept.size(),
@@ -150,15 +222,48 @@ public final class ShardedPins {
                             ? "an add in progress may use them"
                             : "other content may use them, but cluster DAG " + look.unread + " cannot be read");
         }
-        // The meta pin is removed last, so that the unpin can be repeated after a failure.
+
         free.forEach(this::unpinAndWait);
         unpinAndWait(dag);
-        unpinAndWait(meta);
+
         return meta;
     }
 
-    private void unpinAndWait(Pin gone) {
-        BlockingWaits.awaitWrite(consensus.get().logUnpin(gone));
+    private boolean unpinAndWait(Pin part) {
+        return rewrite(part, PinWrite.Intent.REMOVE, stored -> stored);
+    }
+
+    private void release(Pin part) {
+        if (unpinAndWait(part)) {
+            PinRemover.report(audit.now(), part.cid(), "no sharded content uses it any more");
+        }
+    }
+
+    private boolean hasRoot(Pin dag) {
+        return Optional.ofNullable(dag.reference())
+                .flatMap(state.get()::get)
+                .map(Pin::reference)
+                .filter(dag.cid()::equals)
+                .isPresent();
+    }
+
+    /** Changes a part in spite of concurrent moves. Returns false if it was removed, or pinned again by an add, since it was listed. */
+    private boolean rewrite(Pin part, PinWrite.Intent intent, UnaryOperator<Pin> change) {
+        for (int attempt = 1; ; attempt++) {
+            PinVersions read = writer.read(part.cid());
+            Pin stored = read.stored();
+            if (stored == null || !Objects.equals(stored.timestamp(), part.timestamp())) {
+                return false;
+            }
+            try {
+                BlockingWaits.awaitWrite(writer.write(new PinWrite(read, change.apply(stored), intent)));
+                return true;
+            } catch (WriteConflictException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Whether a shard was pinned recently, and later than the DAG that is known to list it. */
@@ -216,12 +321,13 @@ public final class ShardedPins {
         }
     }
 
-    private void remember(List<Cid> shards) {
+    /** Records parts that may have no root, for {@link #releaseRetained}. */
+    public void retain(List<Cid> shards) {
         Datastore store = datastore.now();
         if (store == null) {
             return;
         }
-        WriteBatch batch = new WriteBatch();
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         shards.forEach(shard -> batch.put(Space.META, key(shard), new byte[0]));
         try {
             store.write(batch, Durability.SYNC);
@@ -262,6 +368,12 @@ public final class ShardedPins {
                 byte[] key = row.key();
                 Cid cid = Cid.ofBytes(Arrays.copyOfRange(key, KEPT.length, key.length));
                 Pin pin = this.state.get().get(cid).orElse(null);
+                if (pin != null && pin.type() == PinType.CLUSTER_DAG && !hasRoot(pin)) {
+                    if (isBeingAdded(pin, null)) {
+                        return; // its shards would seem to be in use
+                    }
+                    release(pin);
+                }
                 if (pin == null || pin.type() != PinType.SHARD) {
                     done.delete(Space.META, key);
                 } else if (!isBeingAdded(pin, null)) {
@@ -273,13 +385,10 @@ public final class ShardedPins {
         if (look.unread == null) {
             for (Pin shard : shards) {
                 if (look.free.contains(shard.cid())) {
-                    unpinAndWait(shard);
+                    release(shard);
                 }
                 // A shard that other content uses is unpinned together with that content.
                 done.delete(Space.META, key(shard.cid()));
-            }
-            if (!look.free.isEmpty()) {
-                LOG.info("unpinned {} retained shards that are no longer used", look.free.size());
             }
         }
         if (!done.isEmpty()) {

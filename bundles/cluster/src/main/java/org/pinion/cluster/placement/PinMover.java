@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.ipld.multiformats.Cid;
@@ -31,6 +30,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.CopyState;
@@ -49,7 +50,7 @@ public final class PinMover {
     private final Part<Consensus> consensus;
     private final PinsetWriter writer;
     private final ReplicaSurvey survey;
-    private final ConditionalWrites writes;
+
     private final PendingMoves pending;
 
     PinMover(LocalPeer peer, PinsetWriter writer) {
@@ -58,7 +59,7 @@ public final class PinMover {
         consensus = peer.part(Consensus.class);
         this.writer = writer;
         survey = new ReplicaSurvey(peer);
-        writes = new ConditionalWrites(peer);
+
         pending = new PendingMoves(peer, this::finish);
     }
 
@@ -66,37 +67,25 @@ public final class PinMover {
         return survey;
     }
 
-    ConditionalWrites writes() {
-        return writes;
-    }
-
     PendingMoves pending() {
         return pending;
     }
 
     /**
-     * Writes a pin whose allocations the caller chose. The holders of {@code stored} stay allocated until the new ones have
-     * their copies.
+     * Writes a pin. Its former holders stay allocated until the new ones have their copies.
      *
+     * @param substitutes the holders that may take the place of a target that lacks the content
      * @return the pin as written, with its sources among the allocations
      */
-    public CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored) {
-        return write(wanted, stored, peer -> false);
-    }
-
-    /** Writes a pin whose allocations the allocator chose; candidates that hold a complete copy are preferred to those. */
-    public CompletionStage<Pin> write(PinAllocator.Allocated allocated, @Nullable Pin stored) {
-        return write(allocated.pin(), stored, allocated.candidates()::contains);
-    }
-
-    /** {@code substitutes} are the holders that may take the place of a target that lacks the content. */
-    private CompletionStage<Pin> write(Pin wanted, @Nullable Pin stored, Predicate<PeerId> substitutes) {
+    public CompletionStage<Pin> write(PinWrite write, Predicate<PeerId> substitutes) {
+        Pin wanted = write.pin();
+        Pin stored = write.read().stored();
         if (stored == null || wanted.isEverywhere() || wanted.type() == PinType.META) {
-            return writer.logPin(wanted);
+            return writer.write(write);
         }
         List<PeerId> holders = holders(stored, substitutes);
         if (wanted.allocations().containsAll(holders)) {
-            return writer.logPin(wanted);
+            return writer.write(write);
         }
         return surveyed(stored, holders, wanted.allocations(), states -> {
             List<PeerId> targets = MovePlan.preferComplete(
@@ -106,12 +95,15 @@ public final class PinMover {
                     states);
             MovePlan plan = MovePlan.of(
                     holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
-            return then(writer.logPin(wanted.withAllocations(plan.allocations())), written -> {
-                if (!plan.sources().isEmpty()) {
-                    pending.add(written.cid(), plan.sources());
-                }
-                return CompletableFuture.completedFuture(written);
-            });
+            return then(
+                    writer.write(
+                            new PinWrite(write.read(), wanted.withAllocations(plan.allocations()), write.intent())),
+                    written -> {
+                        if (!plan.sources().isEmpty()) {
+                            pending.add(written.cid(), plan.sources());
+                        }
+                        return CompletableFuture.completedFuture(written);
+                    });
         });
     }
 
@@ -153,7 +145,10 @@ public final class PinMover {
     CompletionStage<Boolean> replace(Pin stored, List<PeerId> allocations) {
         return Set.copyOf(allocations).equals(Set.copyOf(stored.allocations()))
                 ? CompletableFuture.completedFuture(true)
-                : writes.replace(stored, stored.withAllocations(allocations), writer::logPin);
+                : writer.tryWrite(new PinWrite(
+                        PinVersions.of(stored.cid(), stored),
+                        stored.withAllocations(allocations),
+                        PinWrite.Intent.MOVE));
     }
 
     private <T> CompletionStage<T> surveyed(

@@ -16,7 +16,6 @@ package org.pinion.cluster.placement;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
-import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.placement.ReplicaMover;
 
@@ -43,7 +42,7 @@ public final class PlacementModule {
     public void register(Registrations services) {
         allocator.register(services);
         services.add(ReplicaCheck.class, mover.survey());
-        services.add(PinsetListener.class, mover.writes());
+
         services.add(ReplicaMover.class, moves);
     }
 

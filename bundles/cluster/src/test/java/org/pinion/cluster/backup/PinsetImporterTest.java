@@ -46,7 +46,7 @@ class PinsetImporterTest {
     private static final Wishes REPLACE = new Wishes(true, false, false);
 
     private final Fakes fakes = new Fakes();
-    private final PinsetImporter imports = new PinsetImporter(fakes.peer, fakes.writer, fakes.placement());
+    private final PinsetImporter imports = new PinsetImporter(fakes.peer, fakes.pinning());
     private final Instant old = Instant.ofEpochSecond(1_000_000);
     private final List<Pin> saved = new ArrayList<>();
     private int open;

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.pinning.PinsetService;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.ipld.multiformats.Cid;
@@ -97,8 +98,12 @@ public final class Fakes {
         return placement;
     }
 
+    public PinningModule pinning() {
+        return new PinningModule(peer, writer, placement(), List::of);
+    }
+
     public PinsetService pinset() {
-        return new PinsetService(peer, writer, placement());
+        return pinning().pinset();
     }
 
     /** The cluster host. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.health.ProblemDebouncer.Change;
 import org.pinion.cluster.health.ProblemDebouncer.ProblemKey;
+import org.pinion.cluster.heartbeat.AgreedClock;
 import org.pinion.cluster.heartbeat.ClockSkew;
 import org.pinion.cluster.heartbeat.FullPeers;
 import org.pinion.cluster.heartbeat.PeerDirectory;
@@ -158,7 +159,8 @@ class ProblemsTest {
                 .singleElement()
                 .asString()
                 .contains("1h0m0s ahead of");
-        assertThat(clocks.cautiousNow()).isEqualTo(fakes.executors.clock().instant());
+        assertThat(new AgreedClock(fakes.peer).now().orElseThrow())
+                .isEqualTo(fakes.executors.clock().instant());
 
         apart.clear();
         for (int i = 2; i <= 4; i++) {
@@ -166,7 +168,7 @@ class ProblemsTest {
         }
         assertThat(clocks.problems().get(0).text())
                 .isEqualTo("the clock of this peer is 1h0m0s ahead of most others'; synchronize it with NTP");
-        assertThat(clocks.cautiousNow())
+        assertThat(new AgreedClock(fakes.peer).now().orElseThrow())
                 .isEqualTo(fakes.executors.clock().instant().minusSeconds(3600));
         apart.clear();
         assertThat(clocks.problems()).isEmpty();

@@ -42,7 +42,7 @@ class PeriodicRecoveryTest {
                 });
         fakes.services.put(PinTracker.class, (PinTracker) tracker);
 
-        new PinMaintenance(fakes.peer, fakes.pinset()).start();
+        fakes.pinning().maintenance().start();
         fakes.executors.advance(Duration.ofMinutes(12));
 
         assertThat(calls).contains("recoverRetryable").doesNotContain("recoverAll");

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.heartbeat.Pings;
@@ -38,12 +39,17 @@ class PinMaintenanceTest {
             IntStream.range(0, 60).mapToObj(Fakes::cid).toList();
 
     private final Fakes fakes = new Fakes();
-    private final PinsetService pinset = fakes.pinset();
-    private final PinMaintenance maintenance = new PinMaintenance(fakes.peer, pinset);
+    private final PinningModule pinning = fakes.pinning();
+    private final PinsetService pinset = pinning.pinset();
+
+    @BeforeEach
+    void start() {
+        pinning.peerReady();
+    }
 
     @Test
     void failedPinsAreRecoveredAtOnceAndEveryInterval() {
-        maintenance.start();
+
         assertThat(fakes.tracker.recoveries).isEqualTo(1);
         fakes.executors.advance(Duration.ofMinutes(12));
         assertThat(fakes.tracker.recoveries).isEqualTo(2);
@@ -57,7 +63,7 @@ class PinMaintenanceTest {
                 .build();
         Fakes.now(pinset.pin(Pin.of(cid(1), ends)));
         Fakes.now(pinset.pin(pin(2, 0, 0)));
-        maintenance.start();
+
         fakes.executors.advance(Duration.ofMinutes(5));
         assertThat(fakes.consensus.unpinned).containsExactly(cid(1));
         assertThat(fakes.state.pins).containsOnlyKeys(cid(2));
@@ -69,7 +75,7 @@ class PinMaintenanceTest {
         fakes.state.pins.put(cid(1), Pin.of(cid(1), ends));
         fakes.settings(Fakes.settings(true, true));
         fakes.executors.advance(Duration.ofMinutes(2));
-        maintenance.unpinExpired();
+        pinning.maintenance().unpinExpired();
         assertThat(fakes.state.pins).hasSize(1);
     }
 
@@ -78,10 +84,10 @@ class PinMaintenanceTest {
         Pings.give(fakes, peer(2), Pings.WRITER);
         CIDS.forEach(cid -> fakes.state.pins.put(cid, expiring(cid, Duration.ofSeconds(1))));
         fakes.executors.advance(Duration.ofMinutes(5));
-        maintenance.unpinExpired();
+        pinning.maintenance().unpinExpired();
         assertThat(fakes.state.pins).isNotEmpty().hasSizeLessThan(CIDS.size());
         fakes.executors.advance(Duration.ofMinutes(15));
-        maintenance.unpinExpired();
+        pinning.maintenance().unpinExpired();
         assertThat(fakes.state.pins).isEmpty();
     }
 
@@ -93,7 +99,7 @@ class PinMaintenanceTest {
         listed.pins.putAll(fakes.state.pins);
         fakes.services.put(PinIndexes.class, listed);
         fakes.state.pins.put(cid(1), expiring(cid(1), Duration.ofDays(1)));
-        maintenance.unpinExpired();
+        pinning.maintenance().unpinExpired();
         assertThat(fakes.state.pins).containsOnlyKeys(cid(1));
     }
 
@@ -110,13 +116,13 @@ class PinMaintenanceTest {
         Map<PeerId, Duration> apart = Map.of(peer(2), Duration.ofHours(-1), peer(3), Duration.ofHours(-1));
         fakes.services.put(PeerClocks.class, () -> apart);
         fakes.executors.advance(Duration.ofMinutes(30));
-        maintenance.unpinExpired();
+        pinning.maintenance().unpinExpired();
         assertThat(fakes.consensus.unpinned).isEmpty();
         fakes.executors.advance(Duration.ofMinutes(29));
         fakes.executors.advance(Duration.ofMinutes(3));
         fakes.monitor.give("ping", peer(2), 0);
         fakes.monitor.give("ping", peer(3), 0);
-        maintenance.unpinExpired();
+        pinning.maintenance().unpinExpired();
         assertThat(fakes.consensus.unpinned).containsExactly(cid(1));
     }
 

@@ -90,7 +90,7 @@ class ShardedPinsTest {
         assertThatThrownBy(() -> Fakes.now(pinset.unpin(dag)))
                 .hasMessageContaining("cannot unpin a Cluster DAG directly");
         assertThat(Fakes.now(pinset.unpin(cid(1))).type()).isEqualTo(PinType.META);
-        assertThat(fakes.consensus.unpinned).containsExactly(cid(11), cid(12), dag, cid(1));
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(1), cid(11), cid(12), dag);
     }
 
     @Test
@@ -98,7 +98,7 @@ class ShardedPinsTest {
         Cid dag = content(1, null, 11, 12);
         content(2, null, 11, 13);
         Fakes.now(pinset.unpin(cid(1)));
-        assertThat(fakes.consensus.unpinned).containsExactly(cid(12), dag, cid(1));
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(1), cid(12), dag);
     }
 
     @Test
@@ -107,13 +107,13 @@ class ShardedPinsTest {
         Cid lost = content(2, null, 11, 13);
         byte[] block = blocks.remove(lost);
         Fakes.now(pinset.unpin(cid(1)));
-        assertThat(fakes.consensus.unpinned).containsExactly(dag, cid(1));
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(1), dag);
         pinset.shards().releaseRetained();
         assertThat(fakes.consensus.unpinned).hasSize(2);
 
         blocks.put(lost, block);
         pinset.shards().releaseRetained();
-        assertThat(fakes.consensus.unpinned).containsExactly(dag, cid(1), cid(12));
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(1), dag, cid(12));
         assertThat(fakes.state.pins).containsKeys(cid(11), cid(13));
         Fakes.now(pinset.unpin(cid(2)));
         assertThat(fakes.state.pins).isEmpty();

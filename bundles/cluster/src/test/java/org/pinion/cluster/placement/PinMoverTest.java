@@ -21,7 +21,6 @@ import static org.pinion.cluster.common.Fakes.pin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
@@ -31,6 +30,8 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethods;
@@ -69,7 +70,12 @@ class PinMoverTest {
 
     private void beginMoveFromAToC() {
         Pin old = stored(1, 1, A);
-        Fakes.now(placement.mover().write(old.withAllocations(List.of(C)), old));
+        Fakes.now(placement
+                .mover()
+                .write(
+                        new PinWrite(
+                                PinVersions.of(cid(1), old), old.withAllocations(List.of(C)), PinWrite.Intent.OPERATOR),
+                        peer -> false));
     }
 
     private List<PeerId> allocations() {
@@ -183,40 +189,5 @@ class PinMoverTest {
         assertThat(Fakes.now(placement.mover().move(old, List.of(C), 1, Map.of())))
                 .isEmpty();
         assertThat(fakes.state.pins).isEmpty();
-    }
-
-    @Test
-    void aPinRemovedDuringTheWriteIsRemovedAgain() {
-        Pin old = stored(1, 1, A);
-        assertThat(writeOvertakenBy(old, writes -> writes.unpinned(old))).isFalse();
-        assertThat(fakes.state.pins).isEmpty();
-    }
-
-    @Test
-    void aPinChangedDuringTheWriteKeepsThatChange() {
-        Pin old = stored(1, 1, A);
-        Pin changed = pin(1, 2, 2).withAllocations(List.of(A, B));
-        assertThat(writeOvertakenBy(old, writes -> {
-                    writes.unpinned(old);
-                    writes.pinned(changed);
-                }))
-                .isFalse();
-        assertThat(fakes.state.pins.get(cid(1))).isEqualTo(changed);
-    }
-
-    @Test
-    void aLateNotificationOfThePinThatWasReadIsNoChange() {
-        Pin old = stored(1, 1, A);
-        assertThat(writeOvertakenBy(old, writes -> writes.pinned(old))).isTrue();
-        assertThat(allocations()).containsExactly(C, A);
-    }
-
-    private boolean writeOvertakenBy(Pin old, Consumer<ConditionalWrites> earlier) {
-        ConditionalWrites writes = placement.mover().writes();
-        return Fakes.now(writes.replace(old, old.withAllocations(List.of(C, A)), next -> {
-            earlier.accept(writes);
-            writes.pinned(next);
-            return fakes.consensus.logPin(next);
-        }));
     }
 }

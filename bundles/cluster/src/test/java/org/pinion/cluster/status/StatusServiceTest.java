@@ -49,7 +49,7 @@ import org.pinion.spi.rpc.StatusRows;
 class StatusServiceTest {
     private final Fakes fakes = new Fakes();
     private final PeerDirectory known = new PeerDirectory(fakes.peer);
-    private final StatusService statuses = new StatusService(fakes.peer, new ShardedPins(fakes.peer));
+    private final StatusService statuses = new StatusService(fakes.peer, new ShardedPins(fakes.peer, fakes.writer));
     private final FakeHost host = new FakeHost();
 
     @BeforeEach

@@ -22,7 +22,7 @@ package org.pinion.spi.access;
  * @param action the name of the route or command, such as {@code Unpin}
  * @param target what it acted on, such as a CID or a user; empty if nothing
  * @param status the HTTP status of the result
- * @param message why it was refused or failed; empty on success
+ * @param message why it was refused, failed or done automatically; otherwise empty
  */
 public record AuditEntry(
         Caller caller, String remote, String api, String action, String target, int status, String message) {}

@@ -20,9 +20,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /**
- * Protects the terms of users when somebody else changes a pin that they have requested. The cluster calls it for every pin that
- * has the metadata {@link #METADATA_KEY}, and refuses the change while this service is absent. Any thread that may block on the
- * disk.
+ * Combines an operator's pin with the terms of its other owners. The cluster does that itself for every write; new code uses {@link
+ * org.pinion.spi.owner}. Any thread that may block on the disk.
  */
 @ProviderType
 public interface RequestedPins {

@@ -16,6 +16,7 @@ package org.pinion.spi.capacity;
 import java.util.OptionalLong;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -26,6 +27,11 @@ import org.pinion.spi.flow.Cursor;
 public interface PinSizes {
     /** The size of a pin in bytes. */
     OptionalLong size(Cid cid);
+
+    /** The size of a pin at its depth. Unlike {@link #size(Cid)}, it is empty while only a size from before a change of depth is known. */
+    default OptionalLong sizeAtDepth(Pin pin) {
+        return size(pin.cid());
+    }
 
     /** All known sizes in the order of the CIDs' bytes, as the pin set is listed. It may include pins that were just removed. */
     Cursor<Entry> list();

@@ -24,10 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 @ProviderType
 @FunctionalInterface
 public interface PinClaims {
-    /**
-     * The metadata key of a pin that exists only for a claim, and is removed when its last claim ends. Whoever else pins or
-     * changes the pin takes it over: the key is dropped, and the pin stays.
-     */
+    /** The metadata key of a pin that has a claim and no operator. {@link org.pinion.spi.owner.OwnerMarks} reads it. */
     String MARKER = "pinion.claimed";
 
     /** What needs the CID and how to release it, as the end of a sentence that begins with "it is"; empty if nothing does. */

@@ -31,6 +31,14 @@ public interface PinMerger {
     CompletionStage<Result> mergePath(String path, PinOptions options, PinMerge merge);
 
     /**
+     * Changes an existing pin without making the caller an owner: the options are merged into those of the owner whose name the pin has.
+     * Fails with {@code NOT_FOUND} if there is no pin.
+     */
+    default CompletionStage<Result> edit(Pin pin, PinMerge merge) {
+        return merge(pin, merge);
+    }
+
+    /**
      * The outcome of a merge.
      *
      * @param pin the pin as it was written

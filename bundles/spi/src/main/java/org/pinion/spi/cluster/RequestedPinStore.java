@@ -20,12 +20,12 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /**
- * Writes the pins that result from users' requests, without consulting {@link org.pinion.spi.access.RequestedPins}. Only the
- * provider of that service uses it. Threads and errors are those of {@link Pinset}.
+ * Writes and removes pins as {@link Pinset} does, with its threads and errors. A bundle that keeps pins for others uses {@link
+ * org.pinion.spi.owner.PinOwners} instead.
  */
 @ProviderType
 public interface RequestedPinStore {
-    /** Adds or replaces a pin. An existing pin keeps its holders unless the new one has allocations or another replication. */
+    /** Adds a pin, or replaces the operator's terms of it. */
     CompletionStage<Pin> write(Pin pin);
 
     /** Removes a pin with its shards. */

@@ -15,6 +15,7 @@ package org.pinion.spi.monitor;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -23,4 +24,9 @@ import org.pinion.ipld.multiformats.PeerId;
 public interface PeerClocks {
     /** The peers whose clocks differ by more than messages take, each with how far it is ahead; behind is negative. */
     Map<PeerId, Duration> apart();
+
+    /** How far a peer's clock is ahead, erring towards too little; empty if that has not been measured since this peer's clock was set. */
+    default Optional<Duration> offset(PeerId peer) {
+        return Optional.of(apart().getOrDefault(peer, Duration.ZERO));
+    }
 }

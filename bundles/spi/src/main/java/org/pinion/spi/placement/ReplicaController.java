@@ -32,6 +32,11 @@ public interface ReplicaController {
     /** Whether a peer is draining or retired, so that it is to hold nothing. */
     boolean isLeaving(PeerId peer);
 
+    /** Whether an operator has said that a peer is gone for good. A draining peer is not, and may still write. */
+    default boolean isRetired(PeerId peer) {
+        return false;
+    }
+
     /** Whether this peer has seen the removal of a peer end since it started, and that peer has not returned. */
     boolean wasRemoved(PeerId peer);
 

@@ -14,6 +14,7 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,8 +24,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +112,108 @@ class SharedContentTest {
 
         publish(first, unpinnedBlock(first));
         awaitCollected(shared);
+
+        anOperatorsPinOutlivesARequestFromTheSameInstant(alice);
+        unpinsDuringADrainStand();
+        aClockThatIsAheadExpiresNoRequest(bob);
+    }
+
+    private void anOperatorsPinOutlivesARequestFromTheSameInstant(String user) throws Exception {
+        TestPeer operators = cluster.peer(1);
+        List<Content> all = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            Content content = unpinnedBlock(operators);
+            all.add(content);
+            CompletableFuture<HttpResponse<String>> pinned = sendAsync(operators, "POST", "/pins/" + content.cid());
+            String id = request(user, content);
+            assertThat(pinned.get().statusCode()).isEqualTo(200);
+            cluster.awaitReplicated(content);
+            pinningService(user, "DELETE", "/pins/" + id, "");
+        }
+        for (Content content : all) {
+            awaitOwners(content, "operator");
+        }
+        assertKept(all.toArray(Content[]::new));
+    }
+
+    private void unpinsDuringADrainStand() throws Exception {
+        TestPeer leaving = cluster.peer(2);
+        List<Content> all = new ArrayList<>();
+        for (int i = 0; i < 61; i++) {
+            all.add(unpinnedBlock(leaving));
+            assertThat(leaving.post("/pins/" + all.get(i).cid() + "?user-allocations=" + leaving.id())
+                            .status())
+                    .isEqualTo(200);
+        }
+        all.forEach(cluster::awaitReplicated);
+        Content kept = all.remove(0);
+        assertThat(leaving.post("/repair/peers/" + leaving.id() + "/drain").status())
+                .isEqualTo(200);
+        for (Content content : all) {
+            assertThat(sendAsync(leaving, "DELETE", "/pins/" + content.cid())
+                            .get()
+                            .statusCode())
+                    .isEqualTo(200);
+        }
+        leaving.ctl("peers", "drain", "--wait", leaving.id()).expectSuccess();
+        for (TestPeer peer : cluster.peers()) {
+            cluster.await(
+                    "no unpinned pin is back",
+                    () -> all.stream()
+                            .map(Content::cid)
+                            .filter(peer.get("/allocations").body()::contains)
+                            .collect(Collectors.joining(" ")));
+        }
+        assertKept(kept);
+        leaving.ctl("peers", "resume", leaving.id()).expectSuccess();
+    }
+
+    /** A request that does expire shows when the peer has had its chance. */
+    private void aClockThatIsAheadExpiresNoRequest(String user) throws Exception {
+        Optional<Path> library = ClocksTest.library();
+        assumeTrue(library.isPresent(), "needs libfaketime");
+        TestPeer users = cluster.peer(1);
+        List<Content> all = List.of(unpinnedBlock(users), unpinnedBlock(users), unpinnedBlock(users));
+        Content brief = unpinnedBlock(users);
+        users.service("shell", "-c", "cluster:config-set api.restapi.authentication auto")
+                .expectSuccess();
+        TokenClient client = new TokenClient(user);
+        client.awaitAnswer(users, "bob", ContentCluster.LIMIT);
+        for (Content content : all) {
+            client.require(users, "POST", "/pins/" + content.cid() + "?expire-in=720h");
+        }
+        cluster.peer(2).stop();
+        ClocksTest.shiftClock(cluster.peer(2), library.get(), "+40d").start();
+        client.require(users, "POST", "/pins/" + brief.cid() + "?expire-in=12s");
+        cluster.await(
+                "the brief request expires",
+                () -> client.send(users, "GET", "/allocations/" + brief.cid()).status() == 404 ? "" : "not yet");
+
+        cluster.collectGarbage();
+        for (Content content : all) {
+            awaitOwners(content, "request");
+            assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
+        }
+    }
+
+    private void awaitOwners(Content content, String onlyKind) {
+        for (TestPeer peer : List.of(cluster.peer(0), cluster.peer(2))) {
+            cluster.await(content + " has one owner", () -> {
+                String owners = peer.get("/owners/" + content.cid()).body();
+                return owners.lines().count() == 1 && owners.contains("\"kind\":\"" + onlyKind)
+                        ? ""
+                        : "owners: " + owners;
+            });
+        }
+    }
+
+    private CompletableFuture<HttpResponse<String>> sendAsync(TestPeer peer, String method, String path) {
+        return http.sendAsync(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.apiPort() + path))
+                        .timeout(ContentCluster.LIMIT)
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     /** Unlike the blocks of an add, it is garbage from the start. */
@@ -123,10 +231,12 @@ class SharedContentTest {
         });
     }
 
-    private void assertKept(Content content) throws IOException, InterruptedException {
-        cluster.awaitReplicated(content);
+    private void assertKept(Content... contents) throws IOException, InterruptedException {
+        Stream.of(contents).forEach(cluster::awaitReplicated);
         cluster.collectGarbage();
-        assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
+        for (Content content : contents) {
+            assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
+        }
     }
 
     private void awaitCollected(Content content) {

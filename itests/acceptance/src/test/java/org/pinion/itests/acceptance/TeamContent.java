@@ -24,7 +24,7 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
- * What a team keeps in a running cluster: users with tokens, a user's pin request, a name with two versions, and a pin in the trash.
+ * What a team keeps in a running cluster: users with tokens, a user's pin request, a name with two versions, a pin with three owners, and a pin in the trash.
  * Creating it switches authentication on, and gives every peer's ctl the administrator's token.
  */
 final class TeamContent {
@@ -32,6 +32,7 @@ final class TeamContent {
     private final TokenClient alice;
     private final NodeContent requested;
     private final NodeContent trashed;
+    private final NodeContent shared;
     private final String name;
 
     /** The settings that every peer needs. The Kubo RPC API stays open, for reading the stored bytes. */
@@ -45,6 +46,7 @@ final class TeamContent {
     /** Writes through the last of the peers, so that the others have it only by replication. */
     TeamContent(List<TestPeer> peers) throws IOException, InterruptedException {
         TestPeer writer = peers.get(peers.size() - 1);
+        shared = NodeContent.add(writer, "pinned by the operator", "--wait");
         // Raft accepts records only when every member has shown that it supports them.
         await(
                 writer,
@@ -59,6 +61,9 @@ final class TeamContent {
         peers.forEach(peer -> peer.with("CLUSTER_TOKEN", admin.token()));
         trashed = NodeContent.add(writer, "unpinned by mistake", "--wait");
         admin.require(writer, "DELETE", "/pins/" + trashed.cid());
+        admin.require(writer, "POST", "/users/bob");
+        admin.create(writer, "bob", "own", "test").require(writer, "POST", "/pins/" + shared.cid());
+        admin.require(writer, "POST", "/names/docs/versions?cid=" + shared.cid());
         publish(writer, "first version");
         name = publish(writer, "second version");
     }
@@ -84,6 +89,10 @@ final class TeamContent {
             });
         }
         peers.get(0).ctl("trash", "restore", trashed.cid()).expectSuccess();
+        assertThat(peers.get(0).ctl("pin", "owners", shared.cid()).expectSuccess())
+                .containsPattern("(?s)operator.*name +docs.*request +bob");
+        admin.require(peers.get(0), "DELETE", "/names/docs");
+        admin.require(peers.get(0), "DELETE", "/requests/bob");
     }
 
     /** Checks that each peer has all bytes in its own store after a garbage collection, and that the name can be rolled back. */
@@ -97,6 +106,7 @@ final class TeamContent {
         admin.require(peers.get(0), "POST", "/ipfs/gc");
         awaitStored(peers, requested);
         awaitStored(peers, trashed);
+        awaitStored(peers, shared);
         awaitStored(peers, new NodeContent(name, "second version"));
         peers.get(0).ctl("name", "rollback", "blog").expectSuccess();
         awaitStored(peers, new NodeContent(name, "first version"));

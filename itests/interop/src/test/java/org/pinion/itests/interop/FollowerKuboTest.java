@@ -37,7 +37,9 @@ class FollowerKuboTest {
     void aFollowerDowngradesAndRemovesOnlyThePinsThatItMade(@TempDir Path folder) throws Exception {
         try (KuboNode kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo"));
                 TestPeer owner = new TestPeer("owner", folder.resolve("owner"))) {
-            owner.init(TestCluster.SECRET, json -> json.withObject("/consensus/crdt").putArray("trusted_peers"));
+            owner.init(
+                    TestCluster.SECRET,
+                    json -> json.withObject("/consensus/crdt").putArray("trusted_peers"));
             owner.start();
             String earlier = kubo.awaitReady().add("the volunteer's");
             String made = kubo.add("the cluster's");
@@ -63,19 +65,27 @@ class FollowerKuboTest {
                 awaitPins(kubo, follower, Set.of(earlier + " recursive", made + " direct"));
             }
 
-            assertThat(Program.ours(environment, folder, PROGRAM, "theirs", "leave").expectSuccess())
+            assertThat(Program.ours(environment, folder, PROGRAM, "theirs", "leave")
+                            .expectSuccess())
                     .contains("1 pins were taken", "Kept 1 that the node had pinned before");
             assertThat(pins(kubo)).containsExactly(earlier + " recursive");
         }
     }
 
     private static void awaitPins(KuboNode kubo, ForeignProcess follower, Set<String> expected) {
-        Await.until("Kubo has " + expected, MixedCluster.LIMIT,
-                () -> pins(kubo).equals(expected) ? "" : pins(kubo).toString(), follower::log);
+        Await.until(
+                "Kubo has " + expected,
+                MixedCluster.LIMIT,
+                () -> pins(kubo).equals(expected) ? "" : pins(kubo).toString(),
+                follower::log);
     }
 
     /** Omits the empty directory, a CIDv0, which some versions of Kubo pin in a new repository. */
     private static Set<String> pins(KuboNode kubo) {
-        return kubo.ipfs("pin", "ls").lines().filter(line -> line.startsWith("b")).map(String::strip).collect(Collectors.toSet());
+        return kubo.ipfs("pin", "ls")
+                .lines()
+                .filter(line -> line.startsWith("b"))
+                .map(String::strip)
+                .collect(Collectors.toSet());
     }
 }

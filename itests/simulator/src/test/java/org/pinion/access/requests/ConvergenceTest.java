@@ -120,7 +120,7 @@ class ConvergenceTest extends RequestsFixture {
         a.machine().beforePinWrite.add(() -> now(b.as(BOB).pin(pin(1))));
 
         now(a.as(ALICE).unpin(cid(1)));
-        assertThat(a.has(1)).isFalse();
+        assertThat(a.has(1)).isTrue();
         if (raft) {
             a.stopBundle();
         }
@@ -195,7 +195,9 @@ class ConvergenceTest extends RequestsFixture {
         Instant inAnHour = cluster.in(Duration.ofHours(1));
         now(a.as(ALICE).pin(pin(1)));
 
-        now(b.machine().get(Consensus.class).logPin(pin(1, o -> o.replication(-1, -1).expireAt(inAnHour))));
+        now(b.machine()
+                .get(Consensus.class)
+                .logPin(pin(1, o -> o.replication(-1, -1).expireAt(inAnHour))));
         cluster.settle();
         assertThat(a.shared(1).expireAt()).isNull();
 
@@ -227,7 +229,7 @@ class ConvergenceTest extends RequestsFixture {
     }
 
     @Test
-    void restoringWhatItsUserRemovedMakesAnOperatorsPin() {
+    void restoringWhatItsUserRemovedGivesItBackToTheUser() {
         now(a.as(ALICE).pin(pin(1, o -> o.name("hers"))));
         Pin saved = a.machine().pin(cid(1)).orElseThrow();
         now(a.as(ALICE).unpin(cid(1)));
@@ -236,7 +238,7 @@ class ConvergenceTest extends RequestsFixture {
         restore(saved);
 
         assertThat(b.shared(1).name()).isEqualTo("hers");
-        assertThat(b.shared(1).metadata()).isEmpty();
-        assertThat(b.as(ALICE).get(cid(1))).isEmpty();
+        now(b.as(ALICE).unpin(cid(1)));
+        assertThat(a.has(1)).isFalse();
     }
 }

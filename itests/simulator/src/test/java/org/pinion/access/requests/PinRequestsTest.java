@@ -240,7 +240,8 @@ class PinRequestsTest extends RequestsFixture {
         assertThat(a.has(1)).isTrue();
 
         cluster.content.withdrawn.clear();
-        cluster.runUntil(Duration.ofMinutes(2), () -> !cluster.content.holders(cid(2)).isEmpty());
+        cluster.runUntil(
+                Duration.ofMinutes(2), () -> !cluster.content.holders(cid(2)).isEmpty());
         cluster.settle();
         assertThat(a.has(1)).isFalse();
         assertThat(b.usage("alice")).isEqualTo(new Usage(110, 0, 1, 0));
@@ -285,17 +286,21 @@ class PinRequestsTest extends RequestsFixture {
     }
 
     @Test
-    void withoutTheBundleARequestedPinCannotBeChanged() {
+    void withoutTheBundleARequestedPinCanBeNeitherWeakenedNorRemoved() {
         now(a.as(ALICE).pin(pin(1)));
         a.stopBundle();
 
         now(a.operator().pin(pin(2)));
         now(b.as(BOB).pin(pin(3)));
-        assertThatThrownBy(() -> now(a.operator().pin(pin(1, o -> o.expireAt(inAnHour)))))
-                .hasMessageContaining("is not available");
+        assertThat(now(a.operator().pin(pin(1, o -> o.expireAt(inAnHour))))
+                        .options()
+                        .expireAt())
+                .isNull();
+        assertThatThrownBy(() -> now(a.operator().unpin(cid(1)))).hasMessageContaining("bundle is not running");
 
         a.startBundle();
-        cluster.runUntil(Duration.ofSeconds(1), () -> !drain(a.as(BOB).list(null)).isEmpty());
+        cluster.runUntil(
+                Duration.ofSeconds(1), () -> !drain(a.as(BOB).list(null)).isEmpty());
         assertThat(drain(a.as(BOB).list(null))).hasSize(1);
     }
 }

@@ -94,7 +94,9 @@ class QuotasTest extends RequestsFixture {
         setQuota("alice", ANY, 1, ANY);
         cluster.recordLog.hold();
         now(b.as(ALICE).pin(pin(2)));
-        a.machine().beforeRecordWrite.add(() -> a.machine().process().all(RecordListener.class).forEach(RecordListener::installingSnapshot));
+        a.machine()
+                .beforeRecordWrite
+                .add(() -> a.machine().process().all(RecordListener.class).forEach(RecordListener::installingSnapshot));
         a.machine().afterRecordWrite.add(this::releaseRecords);
 
         assertThatThrownBy(() -> now(a.as(ALICE).pin(pin(1)))).hasMessageContaining("1 of 1 allowed pins are used");
@@ -135,7 +137,8 @@ class QuotasTest extends RequestsFixture {
         }));
         cluster.settle();
 
-        assertThat(b.machine().get(VersionReservations.class).reservedBytes("alice")).isEqualTo(700);
+        assertThat(b.machine().get(VersionReservations.class).reservedBytes("alice"))
+                .isEqualTo(700);
         assertThat(b.usage("alice")).isEqualTo(new Usage(0, 0, 1, 1));
         assertThat(b.has(1)).isTrue();
 

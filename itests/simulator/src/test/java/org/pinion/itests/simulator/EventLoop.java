@@ -83,7 +83,8 @@ final class EventLoop implements ThreadClock, AutoCloseable {
         Thread thread = Thread.currentThread();
     }
 
-    private record Wait(Turn turn, Scope scope) {}
+    /** {@code number} tells the waits of one thread apart, because a future can complete after its wait has timed out. */
+    private record Wait(Turn turn, Scope scope, long number) {}
 
     private final class Scheduled implements Comparable<Scheduled>, Cancellable {
         final long due;
@@ -141,7 +142,7 @@ final class EventLoop implements ThreadClock, AutoCloseable {
     /** Lets everything else run until the future is done or the time is over. */
     void await(CompletableFuture<?> future, Duration limit) {
         if (!future.isDone() && !scope.killed && !closed) {
-            Wait wait = new Wait(running, scope);
+            Wait wait = new Wait(running, scope, scheduled);
             waits.add(wait);
             Cancellable timeout = schedule(limit, () -> resume(wait));
             future.whenComplete((value, error) -> schedule(Duration.ZERO, () -> resume(wait)));

@@ -43,6 +43,8 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinClaims;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.consensus.Consensus;
 
 /** One seed: commands of all actors through every write path, mixed with faults, and checked against the {@link OwnerModel}. */
@@ -254,7 +256,16 @@ final class RandomRun {
     }
 
     private void operatorClaims(SimulatedPeer peer) {
-        claimAs(peer, OPERATOR, peer.operator());
+        if (random.nextInt(10) > 0) {
+            claimAs(peer, OPERATOR, peer.operator());
+            return;
+        }
+        Pin renamed = Pin.of(cid, PinOptions.builder().name("renamed").build());
+        start(
+                peer,
+                "operator renames " + number(cid),
+                model.end(List.of(cid), none -> false, none -> false),
+                () -> await(peer.get(PinMerger.class).edit(renamed, PinMerge.KEEP)));
     }
 
     private void userClaims(SimulatedPeer peer) {
@@ -341,9 +352,23 @@ final class RandomRun {
                 () -> peer.operator().unpin(target));
     }
 
-    /** A peer of IPFS Cluster writes a plain pin over whatever is there. */
+    /** A peer of IPFS Cluster removes a pin, or writes a plain one over it, without a look at its owners. */
     private void referenceWrites(SimulatedPeer peer) {
-        if (cluster.mode == SimulatedCluster.Mode.CRDT) {
+        if (cluster.mode == SimulatedCluster.Mode.RAFT) {
+            return;
+        }
+        if (random.nextInt(3) == 0) {
+            Pin gone = Pin.of(cid, PinOptions.NONE);
+            // The other peers end the requests, or give a version its pin back, within this time.
+            start(
+                    peer,
+                    "operator unpins at a Go peer " + number(cid),
+                    model.end(List.of(cid), any -> true, none -> false),
+                    () -> {
+                        await(peer.get(Consensus.class).logUnpin(gone));
+                        cluster.run(Duration.ofSeconds(20));
+                    });
+        } else {
             Pin plain = Pin.of(
                     cid,
                     randomPin(false).options().toBuilder().replication(-1, -1).build());
@@ -386,7 +411,15 @@ final class RandomRun {
     private void restore(SimulatedPeer peer) {
         List<Pin> saved = backup;
         Cid target = cid;
-        switch (random.nextInt(3)) {
+        switch (random.nextInt(5)) {
+            case 2 -> {
+                restoring(CIDS).finish(false);
+                start(
+                        peer,
+                        "state import --replace",
+                        model.end(CIDS, owner -> !owner.equals(NAME), none -> false),
+                        () -> peer.operator().importPins(saved, true));
+            }
             case 0 ->
                 start(
                         peer,

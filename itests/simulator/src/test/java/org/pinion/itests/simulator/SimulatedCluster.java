@@ -15,9 +15,11 @@ package org.pinion.itests.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +44,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.common.Waits;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.state.JsonOfflineState;
+import org.pinion.state.JsonPinText;
 
 /**
  * Several peers in one process, with the real bundles over a simulated clock, network, disk, IPFS node and replication. Time passes only
@@ -119,6 +123,25 @@ public final class SimulatedCluster implements AutoCloseable {
 
     public SimulatedPeer peer(PeerId id) {
         return peers.stream().filter(peer -> peer.id.equals(id)).findFirst().orElseThrow();
+    }
+
+    /** Stops all peers, replaces their pin sets but not their records, and starts them again. */
+    public void importOffline(List<Pin> pins) {
+        byte[] text = pins.stream()
+                .map(new JsonPinText()::line)
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
+        for (SimulatedPeer peer : peers) {
+            peer.kill();
+            try {
+                new JsonOfflineState().importFrom(peer.disk, new ByteArrayInputStream(text));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        committed.clear();
+        pins.forEach(pin -> committed.put(pin.cid(), pin));
+        peers.forEach(SimulatedPeer::start);
     }
 
     /** Cuts these peers off from the others; none heals the partition. */

@@ -26,7 +26,9 @@ import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
@@ -38,7 +40,7 @@ import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
 /** What the simulated CRDT and Raft have in common. Both keep the real rows on the peer's disk. */
-abstract class SimulatedConsensus extends StoredRecords implements Consensus, TrustPolicy {
+abstract class SimulatedConsensus extends StoredRecords implements Consensus, ConditionalConsensus, TrustPolicy {
     final SimulatedProcess process;
     final SimulatedPeer peer;
     final SimulatedCluster cluster;
@@ -58,6 +60,14 @@ abstract class SimulatedConsensus extends StoredRecords implements Consensus, Tr
     abstract CompletionStage<Void> log(Cid cid, Pin pin);
 
     abstract CompletionStage<Void> log(RecordChange change);
+
+    abstract CompletionStage<Boolean> log(PinWrite write);
+
+    @Override
+    public CompletionStage<Boolean> write(PinWrite write) {
+        peer.pinWrites++;
+        return after(peer.beforePinWrite, () -> log(write));
+    }
 
     /** Runs the test's hook, and then the write, a moment after the call. */
     final <T> CompletionStage<T> after(Deque<Runnable> hooks, Supplier<CompletionStage<T>> write) {

@@ -29,6 +29,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.state.PinStateComponent;
@@ -40,6 +42,9 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
     SimulatedCrdt(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
         replica = new Replica(new ReplicaStorage(store(), state, state, codec));
+        while (replica.hasPinsToAdopt()) {
+            announce(replica.adopt());
+        }
     }
 
     @Override
@@ -47,6 +52,24 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
         announce(replica.commit(List.of(
                 new PinOperation(SetKey.of(cid), pin == null ? null : codec.encode(pin), new CompletableFuture<>()))));
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    CompletionStage<Boolean> log(PinWrite write) {
+        PinOperation operation = PinOperation.of(write, codec);
+        announce(replica.commit(List.of(operation)));
+        return CompletableFuture.completedFuture(operation.isAccepted());
+    }
+
+    @Override
+    public PinVersions read(Cid cid) {
+        return replica.versions(cid);
+    }
+
+    /** A real peer may not have heard of the nodes that it lacks either. */
+    @Override
+    public boolean isCaughtUp() {
+        return true;
     }
 
     private void announce(Replica.Written written) {
@@ -60,6 +83,9 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
 
     private void merge(DagNode node) {
         feed.synced(replica.merge(node, true).changes());
+        if (replica.operations().size() > 0) {
+            announce(replica.flushLog());
+        }
     }
 
     @Override

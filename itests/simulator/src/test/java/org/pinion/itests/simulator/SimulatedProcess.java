@@ -73,6 +73,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.informer.Informer;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
+import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.placement.AllocationFilter;
@@ -117,6 +118,7 @@ public final class SimulatedProcess {
                         key -> Optional.ofNullable(peer.secrets.get((String) key[1]))));
         events = register(SimulatedCluster.stub(
                 EventLog.class, Map.of("publish", event -> peer.events.add((Event) event[0]))));
+        services.put(Secrets.class, secrets);
         services.put(AuditLog.class, peer.audited::add);
         ClusterSettings settings = settings();
         services.put(ClusterConfig.class, () -> settings);
@@ -170,13 +172,13 @@ public final class SimulatedProcess {
         HeartbeatModule heartbeat = new HeartbeatModule(local);
         PlacementModule placement = new PlacementModule(local, writer);
         placement.allocator().filterWith(() -> all(AllocationFilter.class));
-        PinningModule pinning = new PinningModule(local, writer, placement);
+        PinningModule pinning = new PinningModule(local, writer, placement, () -> all(OwnerSource.class));
         Registrations registered = new Registrations(context);
         placement.register(registered);
         pinning.register(registered);
         registered.add(PinStatuses.class, new StatusService(local, pinning.shards()));
         heartbeat.register(registered);
-        new BackupModule(local, writer, placement).register(registered);
+        new BackupModule(local, pinning).register(registered);
         parts.listen(heartbeat::partsChanged);
         local.informers().listen(heartbeat::partsChanged);
         heartbeat.peerReady();

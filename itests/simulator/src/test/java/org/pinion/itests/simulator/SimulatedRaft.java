@@ -15,6 +15,7 @@ package org.pinion.itests.simulator;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.datastore.Datastore;
@@ -53,6 +56,26 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     @Override
     CompletionStage<Void> log(RecordChange change) {
         return commit(other -> other.apply(change));
+    }
+
+    @Override
+    CompletionStage<Boolean> log(PinWrite write) {
+        Cid cid = write.pin().cid();
+        if (!Objects.equals(cluster.committed.get(cid), write.read().stored())) {
+            return commit(other -> {}).thenApply(caughtUp -> false);
+        }
+        return log(cid, write.intent() == PinWrite.Intent.REMOVE ? null : write.pin())
+                .thenApply(applied -> true);
+    }
+
+    @Override
+    public PinVersions read(Cid cid) {
+        return PinVersions.of(cid, state.get(cid).orElse(null));
+    }
+
+    @Override
+    public boolean isCaughtUp() {
+        return cluster.hasQuorum(peer);
     }
 
     private CompletionStage<Void> commit(Consumer<SimulatedConsensus> entry) {

@@ -35,7 +35,6 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.PinSizes;
-import org.pinion.spi.config.Secrets;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.informer.Informer;
 import org.pinion.spi.placement.Move;
@@ -68,18 +67,14 @@ class RebalanceComponentTest {
     private SimulatedPeer addPeer() {
         SimulatedPeer peer = cluster.addPeer();
         peer.node.capacityBytes = 10_000 * MB;
-        start(peer);
+        peer.start();
         pass(20);
         return peer;
     }
 
-    private static void start(SimulatedPeer peer) {
-        peer.start();
-        peer.process().services.put(Secrets.class, SimulatedCluster.stub(Secrets.class, Map.of("peerId", none -> peer.id)));
-    }
-
     private void addPins(int count, SimulatedPeer... holders) {
-        PinOptions options = PinOptions.builder().replication(holders.length, holders.length).build();
+        PinOptions options =
+                PinOptions.builder().replication(holders.length, holders.length).build();
         List<PeerId> ids = Stream.of(holders).map(holder -> holder.id).toList();
         for (int i = 0; i < count; i++) {
             Cid cid = TrackerFakes.cid(cluster.content.sizes.size());
@@ -110,12 +105,16 @@ class RebalanceComponentTest {
         restartAtFirst(Feature.REPAIR);
         pass(10);
         request();
-        cluster.runUntil(Duration.ofSeconds(10), () -> first.get(ReplicaController.class).movesInFlight() == moves);
+        cluster.runUntil(
+                Duration.ofSeconds(10), () -> first.get(ReplicaController.class).movesInFlight() == moves);
     }
 
     /** Takes moves before the controller does. */
     private List<Move> take(int count) {
-        return Stream.generate(first.get(MoveSource.class)::next).limit(count).flatMap(Optional::stream).toList();
+        return Stream.generate(first.get(MoveSource.class)::next)
+                .limit(count)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private static String status(SimulatedPeer peer) {
@@ -134,7 +133,9 @@ class RebalanceComponentTest {
 
     @Test
     void aPlanShowsFillAndMovesAndMovesNothing() {
-        Map<?, ?> plan = second.operator().lines("StartRebalance", "plan=true", "moves=2").get(0);
+        Map<?, ?> plan = second.operator()
+                .lines("StartRebalance", "plan=true", "moves=2")
+                .get(0);
         cluster.settle();
 
         assertThat((String) plan.get("message"))
@@ -204,11 +205,11 @@ class RebalanceComponentTest {
         request();
         pass(1);
         second.process().services.remove(Informer.class);
-        start(first);
+        first.start();
         cluster.settle();
         assertThat(status(first)).contains("held", "the metrics of peer1");
 
-        start(second);
+        second.start();
         cluster.settle();
         assertThat(status(first)).isEqualTo(DONE);
     }
@@ -239,7 +240,9 @@ class RebalanceComponentTest {
         first.operator().call("RepairPause");
         request();
         cluster.run(Duration.ofMinutes(1));
-        assertThat(status(second)).isEqualTo("Rebalance held (the replica controller takes no moves: paused; run \"ipfs-cluster-ctl repair resume\")");
+        assertThat(status(second))
+                .isEqualTo(
+                        "Rebalance held (the replica controller takes no moves: paused; run \"ipfs-cluster-ctl repair resume\")");
         assertThat(first.problems()).isEmpty();
         first.clockOffset = Duration.ofHours(25);
         assertThat(first.problems()).containsExactly("rebalance-held");
@@ -324,7 +327,9 @@ class RebalanceComponentTest {
     @Test
     void aRequestNamesWhatItLacks() {
         second.follower = true;
-        assertThatThrownBy(this::request).hasMessage("a rebalance needs cluster records: " + second.get(ClusterRecords.class).unavailable().orElseThrow());
+        assertThatThrownBy(this::request)
+                .hasMessage("a rebalance needs cluster records: "
+                        + second.get(ClusterRecords.class).unavailable().orElseThrow());
         second.follower = false;
         second.process().stop(Feature.REPAIR);
         assertThatThrownBy(this::request).hasMessageContaining("needs the replica controller");

@@ -65,8 +65,7 @@ class DrainTest extends RepairFixture {
 
     /** Runs the drain of {@code peers rm} at one peer for another. */
     private PeerRemoval.Progress remove(int at, int index, Runnable catchUp) {
-        PeerEvacuation evacuation =
-                cluster.peer(at).get(PeerEvacuation.class);
+        PeerEvacuation evacuation = cluster.peer(at).get(PeerEvacuation.class);
         try (PeerEvacuation.Job job = evacuation.drain(cluster.peer(index).id, catchUp)) {
             Instant limit = cluster.in(Duration.ofMinutes(5));
             while (!job.isDone()) {

@@ -103,17 +103,17 @@ class MoveFaultsTest extends RepairFixture {
         cluster.runUntil(MINUTE, cluster::isConverged);
         IntStream.range(0, 5).forEach(index -> setState(cluster.peer(0), index, index == 4 ? "draining 99" : null));
         cluster.run(Duration.ofSeconds(20));
-        cluster.runUntil(
-                LIMIT, () -> isHealed() && node(4).copies.isEmpty());
+        cluster.runUntil(LIMIT, () -> isHealed() && node(4).copies.isEmpty());
     }
 
     private static void setState(SimulatedPeer at, int index, String state) {
         if (at.isUp()) {
             ClusterRecords records = at.get(ClusterRecords.class);
             String key = at.cluster.peer(index).id.toString();
-            await(state == null
-                    ? records.delete(PeerStates.TABLE, key)
-                    : records.put(PeerStates.TABLE, key, state.getBytes(StandardCharsets.UTF_8)));
+            await(
+                    state == null
+                            ? records.delete(PeerStates.TABLE, key)
+                            : records.put(PeerStates.TABLE, key, state.getBytes(StandardCharsets.UTF_8)));
         }
     }
 }

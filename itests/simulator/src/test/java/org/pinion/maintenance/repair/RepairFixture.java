@@ -102,7 +102,9 @@ abstract class RepairFixture {
     Cid pinWithoutContent(int min, int max, int... holders) {
         Cid cid = TrackerFakes.cid(nextPin++);
         cluster.content.withdrawn.add(cid);
-        List<PeerId> ids = IntStream.of(holders).mapToObj(holder -> cluster.peer(holder).id).toList();
+        List<PeerId> ids = IntStream.of(holders)
+                .mapToObj(holder -> cluster.peer(holder).id)
+                .toList();
         Pin pin = Pin.of(cid, PinOptions.builder().replication(min, max).build());
         firstRunning().write(min < 0 ? pin : pin.withAllocations(ids));
         return cid;

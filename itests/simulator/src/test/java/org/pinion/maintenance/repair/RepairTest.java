@@ -182,9 +182,7 @@ class RepairTest extends RepairFixture {
         cluster.peer(0).start();
         cluster.run(Duration.ofMinutes(2));
         assertThat(isHealed()).isFalse();
-        assertThat(commands(3).status())
-                .containsEntry("state", "paused")
-                .containsEntry("pins_waiting", 3L);
+        assertThat(commands(3).status()).containsEntry("state", "paused").containsEntry("pins_waiting", 3L);
         assertThat(cluster.peer(0).problems()).containsExactly("repair-held");
         commands(1).setPaused(false);
         cluster.runUntil(MINUTE, this::isHealed);
@@ -227,8 +225,7 @@ class RepairTest extends RepairFixture {
         IntStream.of(2, 3, 4).forEach(index -> cluster.peer(index).kill());
         cluster.run(Duration.ofMinutes(2));
         assertThat(allocations(cid)).containsExactly(0, 2);
-        assertThat((String) commands(1).status().get("hold_reason"))
-                .contains("3 of 5", "peers retire");
+        assertThat((String) commands(1).status().get("hold_reason")).contains("3 of 5", "peers retire");
         commands(1).leave("peer3", true, false).close();
         commands(1).leave("peer4", true, false).close();
         cluster.runUntil(MINUTE, this::isHealed);

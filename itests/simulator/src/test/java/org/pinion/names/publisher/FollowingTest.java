@@ -38,8 +38,7 @@ class FollowingTest extends NamesFixture {
     private void pointTo(String content, long sequence) {
         String path = "/ipfs/" + cid(content);
         IpnsRecord record = IpnsRecord.create(key, path, sequence, Instant.parse("2030-01-01T00:00:00Z"), TTL);
-        foreignNames.put(
-                name.toString(), new ResolvedName(IpfsPath.parse(path), TTL, List.of(name), List.of(record)));
+        foreignNames.put(name.toString(), new ResolvedName(IpfsPath.parse(path), TTL, List.of(name), List.of(record)));
     }
 
     private void change(String content, long sequence) {

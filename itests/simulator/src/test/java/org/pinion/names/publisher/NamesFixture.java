@@ -168,8 +168,8 @@ abstract class NamesFixture {
         /** Begins to publish {@code blog}, or another name among the parameters. */
         Cursor<?> begin(String content, String... parameters) {
             Stream<String> usual = Stream.of("name=blog", "cid=" + cid(content));
-            return (Cursor<?>)
-                    call("NamePublish", Stream.concat(usual, Stream.of(parameters)).toArray(String[]::new));
+            return (Cursor<?>) call(
+                    "NamePublish", Stream.concat(usual, Stream.of(parameters)).toArray(String[]::new));
         }
 
         /** Begins to publish and waits for the copies, so that the next read can switch the name. */

@@ -86,7 +86,7 @@ class PublishingTest extends NamesFixture {
         cluster.content.withdrawn.clear();
         assertThat(settledPins()).containsOnlyKeys(cid("two"));
 
-        skip(Duration.ofMinutes(11));
+        cluster.run(Duration.ofMinutes(11));
         assertThat(settledPins()).isEmpty();
         assertThat(first.column("name", "NameList")).isEmpty();
         skip(Duration.ofDays(8));
@@ -114,7 +114,9 @@ class PublishingTest extends NamesFixture {
 
     @Test
     void aVersionThatSomethingElseWantsStaysPinned() {
-        first.machine.operator().pin(Pin.of(cid("own"), PinOptions.builder().name("mine").build()));
+        first.machine
+                .operator()
+                .pin(Pin.of(cid("own"), PinOptions.builder().name("mine").build()));
         Pin own = first.machine.pin(cid("own")).orElseThrow();
         first.publish("own", "keep=1");
         first.publish("shared");
@@ -193,7 +195,8 @@ class PublishingTest extends NamesFixture {
             left.next();
             right.next();
         }
-        assertThat(first.record(path).sequence()).isNotEqualTo(third.record(path).sequence());
+        assertThat(first.record(path).sequence())
+                .isNotEqualTo(third.record(path).sequence());
         skip(Duration.ofHours(6));
         long highest =
                 Math.max(first.record(path).sequence(), third.record(path).sequence());

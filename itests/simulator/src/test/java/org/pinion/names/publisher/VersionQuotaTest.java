@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -76,9 +77,15 @@ class VersionQuotaTest extends NamesFixture {
     /** Makes a peer behave as if one size had not arrived yet. */
     private static void hideSize(Peer peer, String content) {
         PinSizes real = peer.machine.get(PinSizes.class);
+        Function<Cid, OptionalLong> size =
+                asked -> asked.equals(cid(content)) ? OptionalLong.empty() : real.size(asked);
         peer.provide(
                 PinSizes.class,
-                Map.of("size", asked -> asked[0].equals(cid(content)) ? OptionalLong.empty() : real.size((Cid) asked[0])));
+                Map.of(
+                        "size",
+                        asked -> size.apply((Cid) asked[0]),
+                        "sizeAtDepth",
+                        asked -> size.apply(((Pin) asked[0]).cid())));
     }
 
     @Test
@@ -200,7 +207,10 @@ class VersionQuotaTest extends NamesFixture {
     @Test
     void theSizeOfADirectPinIsNotTakenForThatOfItsDag() {
         cluster.content.sizes.put(cid("one"), 1000L);
-        operator.machine.operator().pin(Pin.of(cid("one"), PinOptions.builder().mode(PinMode.DIRECT).build()));
+        operator.machine
+                .operator()
+                .pin(Pin.of(
+                        cid("one"), PinOptions.builder().mode(PinMode.DIRECT).build()));
         cluster.settle();
 
         assertThatThrownBy(() -> user.publish("one")).hasMessageContaining("at least 1000 more");

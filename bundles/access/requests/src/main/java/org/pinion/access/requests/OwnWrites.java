@@ -16,7 +16,6 @@ package org.pinion.access.requests;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.Pin;
 
 /**
  * The requests that this peer is writing together with their pins. The two agree by construction, so their notifications need no
@@ -37,10 +36,5 @@ final class OwnWrites {
     boolean includes(String recordKey) {
         Long version = versions.get(Request.cidOf(recordKey));
         return version != null && version == Request.versionOf(recordKey);
-    }
-
-    boolean includes(Pin pin) {
-        Long version = versions.get(pin.cid());
-        return version != null && RequestMarks.versions(pin).contains(version);
     }
 }

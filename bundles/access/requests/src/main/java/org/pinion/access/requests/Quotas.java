@@ -142,7 +142,7 @@ final class Quotas implements ByteQuotas {
 
     /** Counts the size of an unfinished request if it is known by now. */
     void learnSize(Request request) {
-        long size = pins.size(request.cid());
+        long size = pins.measured(request);
         if (size >= 0) {
             indexer.finish(request, size);
         }

@@ -30,6 +30,8 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinCodec;
 
 /**
@@ -69,6 +71,10 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
 
     String id() {
         return HexFormat.of().toHexDigits(created);
+    }
+
+    OwnerId ownerId() {
+        return new OwnerId(OwnerMarks.REQUEST, HexFormat.of().toHexDigits(version));
     }
 
     Instant createdAt() {
@@ -114,6 +120,10 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
 
     Request withVersion(long other) {
         return new Request(user, other, created, kind, pin, size, refusal);
+    }
+
+    Request withOptions(PinOptions options) {
+        return new Request(user, version, created, kind, Pin.of(cid(), options), size, refusal);
     }
 
     Request refused(String reason) {

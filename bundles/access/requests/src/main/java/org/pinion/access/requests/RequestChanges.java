@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +30,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
@@ -41,6 +38,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.PlacementRules;
 import org.slf4j.Logger;
@@ -166,6 +164,29 @@ final class RequestChanges {
         return made;
     }
 
+    /** Gives a request other options on an administrator's behalf; false if its user no longer has it. */
+    boolean edit(Cid cid, long version, PinOptions terms) {
+        return pins.locked(cid, () -> {
+            List<Request> old = records.of(cid).stream()
+                    .filter(request -> request.version() == version && request.isVisible())
+                    .toList();
+            for (Request request : old) {
+                Wish wish = new Wish(Pin.of(cid, terms), null);
+                PinOptions options = options(Caller.user(request.user(), Role.OWN, ""), wish, request);
+                write(
+                        admit(
+                                request.withOptions(options)
+                                        .withVersion(stamp(NANOS_PER_MICRO))
+                                        .withSize(Request.UNKNOWN),
+                                old),
+                        wish,
+                        old,
+                        old);
+            }
+            return !old.isEmpty();
+        });
+    }
+
     /** Keeps the blocks of a replaced request until its successor, which may share them, is complete. */
     private void retire(Request replaced, Cid successor) {
         long size = pins.size(replaced.cid());
@@ -205,7 +226,7 @@ final class RequestChanges {
     /** The requests have changed for good, and the upkeep retries the pin. */
     private void reconcileOrLeave(Cid cid) {
         try {
-            pins.reconcile(cid, false);
+            pins.reconcile(cid);
         } catch (ClusterException e) {
             LOG.debug("the pin of {} will be adjusted to its requests later", cid, e);
         }
@@ -242,7 +263,7 @@ final class RequestChanges {
                 : last.pin().options();
         PinOptions options =
                 config.get().settings().withDefaults(old == null || merge == null ? given : merge.apply(given, old));
-        Terms terms = Terms.of(options);
+        PinTerms terms = PinTerms.of(options);
         Instant end = terms.end();
         if (end != null && !end.isAfter(clock.instant())) {
             throw new ClusterException(ErrorCode.BAD_REQUEST, "pin.ExpireAt set before current time");
@@ -254,7 +275,7 @@ final class RequestChanges {
         }
         // A role that cannot unpin must not do so by way of an early expiry or fewer copies.
         boolean onlyStrengthens = !caller.role().includes(Role.OWN);
-        return (old != null && onlyStrengthens ? terms.strongest(Terms.of(old)) : terms)
+        return (old != null && onlyStrengthens ? terms.strongest(PinTerms.of(old)) : terms)
                 .applyTo(options)
                 .build();
     }
@@ -296,10 +317,7 @@ final class RequestChanges {
      */
     private Pin write(Request request, Wish wish, List<Request> credited, List<Request> leaving) {
         Pin stored = pins.stored(request.cid());
-        if (stored != null && stored.type() != PinType.DATA && stored.type() != PinType.META) {
-            throw new ClusterException(
-                    ErrorCode.BAD_REQUEST, request.cid() + " is a part of sharded content; pin the content's root");
-        }
+
         records.checkWritable();
         rows.beginWrite(request.key());
         // An existing pin is checked all the same, because that also learns its size for the quota.
@@ -309,17 +327,12 @@ final class RequestChanges {
         Pin written;
         try {
             putWithinQuota(request, credited);
-            if (stored == null) {
-                wish.parts().forEach(part -> writePart(request.user(), part));
-            }
+
             PinOptions options = request.pin().options().toBuilder()
                     .userAllocations(wish.pin().options().userAllocations())
                     .build();
-            Pin given = wish.pin();
-            int depth = given.type() == PinType.DATA ? request.pin().maxDepth() : given.maxDepth();
-            written = pins.write(
-                    new Pin(given.cid(), given.type(), given.allocations(), depth, given.reference(), null, options),
-                    leaving);
+
+            written = pins.claim(request, wish.pin().withOptions(options), wish.parts(), leaving);
         } catch (RuntimeException e) {
             ownWrites.end(request);
             undo(request, e);
@@ -355,21 +368,6 @@ final class RequestChanges {
             reconcileOrLeave(request.cid());
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
-        }
-    }
-
-    /** Shards may belong to the content of several users, so they have no name or expiry, and go with their last meta pin. */
-    private void writePart(String user, Pin part) {
-        Pin stored = pins.stored(part.cid());
-        if (stored == null) {
-            pins.write(part.withOptions(part.options().toBuilder()
-                    .name("")
-                    .expireAt(null)
-                    .metadata(Map.of(RequestedPins.QUEUE_KEY, RequestMarks.queue(user)))
-                    .build()));
-        } else if (stored.type() != part.type()) {
-            throw new ClusterException(
-                    ErrorCode.BAD_REQUEST, "the content cannot be sharded in this way; choose another shard-size");
         }
     }
 

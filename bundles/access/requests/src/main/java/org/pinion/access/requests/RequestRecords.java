@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ import org.pinion.spi.state.PinCodec;
  *
  * <pre>
  * requests       CID/user/version             the request
- * request-ends   CID's last byte/CID/version  u64 time in seconds | the request, if it ended with the removal of its pin
+ * request-ends   CID's last byte/CID/version  u64 time in seconds | the request, for a restore, unless it was refused
  * </pre>
  */
 final class RequestRecords {
@@ -64,10 +64,18 @@ final class RequestRecords {
     /** The end of a request. */
     record End(String key, Cid cid, Instant time) {}
 
+    /** A request that has ended, and can be restored. */
+    record Ended(Request request, Instant time) {}
+
     RequestRecords(Parts parts, InstantSource clock) {
         records = parts.of(ClusterRecords.class);
         codec = parts.of(PinCodec.class);
         this.clock = clock;
+    }
+
+    /** A third-party consensus may have no records. */
+    boolean isReadable() {
+        return records.now() != null;
     }
 
     boolean isWritable() {
@@ -114,6 +122,17 @@ final class RequestRecords {
         return records.get().get(ENDS, endKey(cid, version)).isPresent();
     }
 
+    /** Whether the request with a version, in hexadecimal, was refused. */
+    boolean isRefused(Cid cid, String version) {
+        try (Cursor<ClusterRecord> found = records.get()
+                .scan(TABLE, Request.prefix(cid))
+                .filter(record -> record.key().endsWith(version))) {
+            ClusterRecord record = found.next();
+            Request request = record == null ? null : Request.decode(record.value(), 0, codec.get());
+            return request != null && !request.holdsPin();
+        }
+    }
+
     /** The request as it will be read, for example with its expiry in whole seconds. */
     Request normalize(Request request) {
         return Objects.requireNonNull(Request.decode(request.encode(codec.get()), 0, codec.get()));
@@ -123,21 +142,11 @@ final class RequestRecords {
         await(List.of(records.get().put(TABLE, request.key(), request.encode(codec.get()))));
     }
 
-    /** Ends requests for good. */
     void end(List<Request> requests) {
-        end(requests, false);
-    }
-
-    /** Ends requests because somebody removes their pin. Restoring the pin brings them back. */
-    void endWithPin(List<Request> requests) {
-        end(requests, true);
-    }
-
-    private void end(List<Request> requests, boolean restorable) {
         for (int from = 0; from < requests.size(); from += WRITES_AT_ONCE) {
             List<CompletionStage<Void>> writes = new ArrayList<>();
             for (Request request : requests.subList(from, Math.min(from + WRITES_AT_ONCE, requests.size()))) {
-                byte[] kept = restorable && request.isVisible() ? request.encode(codec.get()) : new byte[0];
+                byte[] kept = request.holdsPin() ? request.encode(codec.get()) : new byte[0];
                 ClusterRecords target = records.get();
                 writes.add(target.put(ENDS, endKey(request.cid(), request.version()), endValue(kept))
                         .thenCompose(ended -> target.delete(TABLE, request.key())));
@@ -146,14 +155,14 @@ final class RequestRecords {
         }
     }
 
-    /** The requests for a CID that ended with the removal of its pin, by version. */
-    SortedMap<Long, Request> endedWithPin(Cid cid) {
-        SortedMap<Long, Request> found = new TreeMap<>();
+    /** The ended requests for a CID, by version. */
+    NavigableMap<Long, Ended> ended(Cid cid) {
+        NavigableMap<Long, Ended> found = new TreeMap<>();
         try (Cursor<ClusterRecord> all = records.get().scan(ENDS, endPrefix(cid))) {
             for (ClusterRecord record = all.next(); record != null; record = all.next()) {
                 Request request = Request.decode(record.value(), Long.BYTES, codec.get());
                 if (request != null) {
-                    found.put(request.version(), request);
+                    found.put(request.version(), new Ended(request, timeOf(record)));
                 }
             }
         }
@@ -164,10 +173,11 @@ final class RequestRecords {
     Cursor<End> ends(int part) {
         return records.get()
                 .scan(ENDS, HEX.toHexDigits((byte) part) + "/")
-                .map(record -> new End(
-                        record.key(),
-                        Request.cidOf(record.key().substring("00/".length())),
-                        Instant.ofEpochSecond(ByteBuffer.wrap(record.value()).getLong())));
+                .map(record -> new End(record.key(), cidOfEnd(record.key()), timeOf(record)));
+    }
+
+    private static Instant timeOf(ClusterRecord end) {
+        return Instant.ofEpochSecond(ByteBuffer.wrap(end.value()).getLong());
     }
 
     boolean hasEnds() {
@@ -189,9 +199,10 @@ final class RequestRecords {
     }
 
     /** Ends a request whose record is not here, in case its write still takes effect. */
-    void cancel(String key) {
-        long version = Request.versionOf(key);
-        await(List.of(records.get().put(ENDS, endKey(Request.cidOf(key), version), endValue(new byte[0]))));
+    void cancel(Cid cid, long version) {
+        if (!hasEnded(cid, version)) {
+            await(List.of(records.get().put(ENDS, endKey(cid, version), endValue(new byte[0]))));
+        }
     }
 
     private byte[] endValue(byte[] request) {
@@ -207,6 +218,10 @@ final class RequestRecords {
 
     private static void await(List<CompletionStage<Void>> writes) {
         writes.forEach(write -> Waits.await(write, WRITE_TIMEOUT, "writing a pin request"));
+    }
+
+    static Cid cidOfEnd(String key) {
+        return Request.cidOf(key.substring("00/".length()));
     }
 
     private static String endKey(Cid cid, long version) {

@@ -38,7 +38,7 @@ record RequestServices(
         RequestRecords records = new RequestRecords(parts, executors.clock());
         RequestRows rows = new RequestRows(parts);
         RequestIndexer indexer = new RequestIndexer(rows, parts);
-        SharedPins pins = new SharedPins(records, parts, workers, executors.clock());
+        SharedPins pins = new SharedPins(parts);
         return new RequestServices(
                 parts,
                 executors,

@@ -19,11 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.part.Part;
 
 /**
  * Walks all requests and their ends after the start and then every hour, for whatever no listener has reported, and deletes old
@@ -41,20 +42,20 @@ final class RequestSweep {
     private final RequestRecords records;
     private final Executors executors;
     private final Consumer<Cid> check;
-    private final Predicate<Cid> isUnsettled;
+    private final Part<PinOwners> owners;
     private final BooleanSupplier stopped;
     private volatile boolean wanted;
     private long sweptNanos;
     private @Nullable String sweepPosition;
     private int endPart = RequestRecords.END_PARTS;
 
-    /** {@code check} adjusts the pin of a CID to its requests, and {@code isUnsettled} says whether that is still to be done. */
-    RequestSweep(RequestServices services, Consumer<Cid> check, Predicate<Cid> isUnsettled, BooleanSupplier stopped) {
+    /** {@code check} tidies the requests for a CID. */
+    RequestSweep(RequestServices services, Consumer<Cid> check, BooleanSupplier stopped) {
         this.services = services;
         records = services.records();
         executors = services.executors();
         this.check = check;
-        this.isUnsettled = isUnsettled;
+        owners = services.parts().of(PinOwners.class);
         this.stopped = stopped;
     }
 
@@ -78,15 +79,21 @@ final class RequestSweep {
         if (position != null) {
             List<RequestRows.Listed> page = services.rows().page(RequestRows.ALL, position, PAGE);
             sweepPosition = page.size() < PAGE ? null : page.get(PAGE - 1).position();
-            page.stream().map(listed -> listed.request().cid()).distinct().forEach(check);
+            page.stream().map(listed -> listed.request().cid()).distinct().forEach(this::review);
         }
         for (int seen = 0; seen < PAGE && endPart < RequestRecords.END_PARTS && !stopped.getAsBoolean(); ) {
             seen += sweepEnds(endPart++);
         }
     }
 
+    private boolean review(Cid cid) {
+        check.accept(cid);
+        return owners.get().review(cid);
+    }
+
     private int sweepEnds(int part) {
-        Instant old = executors.clock().instant().minus(KEEP_ENDS);
+        Instant old = owners.get().agreedTime().map(now -> now.minus(KEEP_ENDS)).orElse(Instant.MIN);
+        boolean settled = false;
         List<RequestRecords.End> forgotten = new ArrayList<>();
         int seen = 0;
         Cid last = null;
@@ -96,9 +103,9 @@ final class RequestSweep {
                     end = ends.next(), seen++) {
                 if (last == null || !end.cid().equals(last)) {
                     last = end.cid();
-                    check.accept(last);
+                    settled = review(last);
                 }
-                if (end.time().isBefore(old) && forgotten.size() < PAGE && !isUnsettled.test(end.cid())) {
+                if (end.time().isBefore(old) && forgotten.size() < PAGE && settled) {
                     forgotten.add(end);
                 }
             }

@@ -14,25 +14,20 @@
 package org.pinion.access.requests;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.RequestedPinStore;
-import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
@@ -43,10 +38,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes requests and pins converge in the background, after concurrent changes, crashes, expiries and changes by peers that know
- * nothing of requests. It has no timer while the cluster has no requests. The listeners never block.
+ * Indexes requests, checks their sizes, completes interrupted writes, and notifies the cluster of changed records. It has no timer while
+ * the cluster has no requests. The listeners never block.
  */
-final class RequestUpkeep implements RecordListener, PinsetListener, StatusListener, AutoCloseable {
+final class RequestUpkeep implements RecordListener, StatusListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.requests");
     private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -56,55 +51,46 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
     private static final Duration RETRY = Duration.ofSeconds(30);
 
     private static final int MAX_DUE = 50_000;
-    private static final int PAGE = 1_000;
 
     private final RequestServices services;
     private final RequestRecords records;
     private final RequestIndexer indexer;
     private final SharedPins pins;
-    private final RequestChanges changes;
+
     private final Executors executors;
     private final Lane lane;
     private final Lane indexing;
     private final UpkeepTurns turns;
     private final SizeChecks sizes;
-    private final Part<RequestedPinStore> store;
-    private final Part<Quorum> quorum;
+    private final Part<PinOwners> owners;
     private final List<Part<?>> needed;
     private final AtomicBoolean indexQueued = new AtomicBoolean();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final Map<Cid, Long> due = new ConcurrentHashMap<>();
-    private final Map<Cid, Removal> removals = new ConcurrentHashMap<>();
+
     private final RequestSweep sweep;
     private volatile boolean closed;
-
-    /**
-     * The removal of a pin that may have requests.
-     *
-     * @param byMistake whether this peer removed it for lack of requests just as another peer wrote it for a new one
-     */
-    private record Removal(Pin pin, Instant time, long nanos, boolean byMistake) {}
 
     RequestUpkeep(PeerId self, RequestServices services, RequestChanges changes) {
         this.services = services;
         records = services.records();
         indexer = services.indexer();
         pins = services.pins();
-        this.changes = changes;
+
         executors = services.executors();
         lane = executors.lane("access.requests.upkeep", 16);
         indexing = executors.lane("access.requests.index", 16);
         turns = new UpkeepTurns(self, services);
         sizes = new SizeChecks(services, changes, turns);
-        sweep = new RequestSweep(services, this::check, due::containsKey, () -> closed);
+        sweep = new RequestSweep(services, this::check, () -> closed);
         Parts parts = services.parts();
-        store = parts.of(RequestedPinStore.class);
-        quorum = parts.of(Quorum.class);
+        owners = parts.of(PinOwners.class);
         needed = List.of(parts.of(Datastore.class), parts.of(ClusterRecords.class), parts.of(PinCodec.class));
     }
 
     /** Indexes the records, now and whenever a service that holds them is replaced. */
     void start() {
+        owners.listen(sweep::request);
         needed.forEach(part -> part.listen(() -> {
             indexer.missedChanges();
             indexSoon();
@@ -120,7 +106,18 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
             startTicking();
             if (!services.ownWrites().includes(key)) {
                 checkLater(Request.cidOf(key), SETTLE);
+                notifyOwners(Request.cidOf(key));
             }
+        } else if (table.equals(RequestRecords.ENDS)) {
+            startTicking();
+            notifyOwners(RequestRecords.cidOfEnd(key));
+        }
+    }
+
+    private void notifyOwners(Cid cid) {
+        PinOwners cluster = owners.now();
+        if (cluster == null || !cluster.changed(cid)) {
+            sweep.request();
         }
     }
 
@@ -130,27 +127,9 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
     }
 
     @Override
-    public void pinned(Pin pin) {
-        if ((indexer.hasRequests() || RequestMarks.isRestored(pin))
-                && !services.ownWrites().includes(pin)) {
-            checkLater(pin.cid(), SETTLE);
-        }
-    }
-
-    @Override
     public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
         if (status == TrackerStatus.PINNED && indexer.hasRequests()) {
             checkLater(cid, SETTLE);
-        }
-    }
-
-    @Override
-    public void unpinned(Pin pin) {
-        Pin released = pins.takeReleased(pin.cid());
-        if (indexer.hasRequests() && removals.size() < MAX_DUE) {
-            boolean byMistake = released != null && !RequestMarks.isSame(released, pin);
-            removals.put(pin.cid(), new Removal(pin, executors.clock().instant(), executors.nanoTime(), byMistake));
-            startTicking();
         }
     }
 
@@ -205,16 +184,14 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
         if (!indexer.isCompared()) {
             indexSoon();
         }
-        if (!records.isWritable() || store.now() == null) {
+        if (!records.isWritable() || owners.now() == null) {
             return;
         }
         turns.refresh();
-        pins.forgetReleases();
-        attempt("handle removed pins", this::handleRemovals);
-        attempt("adjust pins to their requests", this::checkDue);
+        attempt("check changed requests", this::checkDue);
         if (indexer.isCompared()) {
             attempt("complete interrupted requests", this::completeInterruptedWrites);
-            attempt("end expired requests", this::endExpired);
+
             attempt("check the sizes of requests", sizes::step);
             attempt("compare requests and pins", sweep::step);
         }
@@ -226,52 +203,6 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
         } catch (RuntimeException e) {
             LOG.debug("cannot {} now", what, e);
         }
-    }
-
-    private void handleRemovals() {
-        for (Removal removal : removals.values()) {
-            // A mistake is repaired well before the other peers take the removal for somebody's wish.
-            boolean isDue = removal.byMistake || executors.nanoTime() - removal.nanos >= 2 * SETTLE.toNanos();
-            if (isDue && !closed) {
-                Cid cid = removal.pin.cid();
-                attempt(
-                        "handle the removal of " + cid,
-                        () -> pins.locked(cid, () -> handle(removal) && removals.remove(cid, removal)));
-            }
-        }
-    }
-
-    /** Returns whether the removal has been dealt with. */
-    private boolean handle(Removal removal) {
-        Pin pin = removal.pin;
-        if (pins.stored(pin.cid()) != null) {
-            return true;
-        }
-        if (removal.byMistake && !pin.isExpired(executors.clock().instant())) {
-            pins.write(pin);
-            return true;
-        }
-        List<Request> requests = records.of(pin.cid());
-        if (requests.stream().noneMatch(Request::holdsPin)) {
-            return true;
-        }
-        if (!turns.isDue(pin.cid().toString(), "removal " + pin.cid())) {
-            return false;
-        }
-        // A peer of IPFS Cluster unpins without ending the requests. Raft has no such members, so there requests decide
-        // alone.
-        if (quorum.now() == null) {
-            Predicate<Request> covered = RequestMarks.isMarked(pin)
-                    ? RequestMarks.covers(pin)
-                    : request -> request.createdAt().isBefore(removal.time);
-            boolean hasExpired = pin.isExpired(removal.time);
-            records.endWithPin(requests.stream()
-                    .filter(covered.and(Request::holdsPin))
-                    .filter(request -> !hasExpired || request.pin().isExpired(removal.time))
-                    .toList());
-        }
-        pins.reconcile(pin.cid(), true);
-        return true;
     }
 
     /** Completes the writes that a crash or a lost quorum has interrupted on this peer. */
@@ -292,14 +223,12 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
                 .findFirst()
                 .orElse(null);
         if (request == null) {
-            if (!records.hasEnded(cid, Request.versionOf(key))) {
-                records.cancel(key);
-            }
-        } else if (stored == null || !RequestMarks.covers(stored).test(request)) {
+            records.cancel(cid, Request.versionOf(key));
+        } else if (stored == null || !OwnerMarks.of(stored).listed().contains(request.ownerId())) {
             indexer.applyPending();
             try {
                 services.quotas().checkIndexed(request);
-                pins.reconcile(cid, true);
+                pins.claim(request, request.pin(), List.of(), List.of());
             } catch (ClusterException e) {
                 LOG.debug("the interrupted request {} ends", key, e);
                 records.end(List.of(request));
@@ -333,33 +262,11 @@ final class RequestUpkeep implements RecordListener, PinsetListener, StatusListe
             if (indexer.isCompared()) {
                 sizes.check(requests);
             }
-            if (!pins.differs(cid, requests)) {
-                return;
-            }
-            if (turns.isDue(cid.toString(), "pin " + cid)) {
-                pins.locked(cid, () -> {
-                    pins.reconcile(cid, false);
-                    return true;
-                });
-            } else {
-                checkLater(cid, UpkeepTurns.PATIENCE);
-            }
+
         } catch (ClusterException e) {
-            LOG.warn("cannot adjust the pin of {} to its requests, retrying: {}", cid, e.getMessage());
+            LOG.warn("cannot check the requests for {}, retrying: {}", cid, e.getMessage());
             checkLater(cid, RETRY);
         }
-    }
-
-    private void endExpired() {
-        List<Request> expired = new ArrayList<>();
-        try (Cursor<Request> all = services.rows().expiredBefore(store.get().expiryClock())) {
-            for (Request request = all.next(); request != null && expired.size() < PAGE; request = all.next()) {
-                if (turns.isDue(request.cid().toString(), request.key())) {
-                    expired.add(request);
-                }
-            }
-        }
-        changes.endAll(expired);
     }
 
     @Override

@@ -25,11 +25,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.PinRequests;
-import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.records.RecordListener;
@@ -52,10 +51,10 @@ public final class RequestsComponent {
         RequestChanges changes = new RequestChanges(services);
         upkeep = new RequestUpkeep(secrets.peerId(), services, changes);
         register(context, RecordListener.class, upkeep);
-        register(context, PinsetListener.class, upkeep);
+
         register(context, StatusListener.class, upkeep);
         upkeep.start();
-        register(context, RequestedPins.class, services.pins());
+        register(context, OwnerSource.class, new RequestOwners(services, changes));
         register(context, PinRequests.class, new UserRequests(services, changes));
         register(context, ByteQuotas.class, services.quotas());
         register(context, EndpointProvider.class, new QuotaEndpoints(services, changes));
@@ -65,7 +64,7 @@ public final class RequestsComponent {
         registrations.add(context.registerService(type, service, null));
     }
 
-    /** Users, and changes of the pins that they have requested, get 503 until the bundle is back. */
+    /** Users, and unpins of the pins that they have requested, get 503 until the bundle is back. */
     @Deactivate
     void close() {
         // The listeners go last, so that no quota is checked against an index that misses changes.

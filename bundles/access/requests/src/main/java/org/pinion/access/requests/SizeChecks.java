@@ -13,15 +13,12 @@
  */
 package org.pinion.access.requests;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.Pin;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
@@ -30,8 +27,6 @@ import org.pinion.spi.part.Part;
 /** Counts the sizes of requests as they become known, and refuses content that turns out to exceed a quota. Blocks; for one thread. */
 final class SizeChecks {
     private static final int PAGE = 1_000;
-    private static final int MAX_BLOCK_BYTES = 4 << 20;
-    private static final Duration SIZE_DELAY = Duration.ofSeconds(5);
 
     private final RequestServices services;
     private final RequestChanges changes;
@@ -89,9 +84,9 @@ final class SizeChecks {
             }
             return;
         }
-        long size = services.pins().size(request.cid());
+        long size = services.pins().measured(request);
         // One peer decides for a user, so that two requests do not both get the last free bytes.
-        if (size >= 0 && !mayBeOutdated(request.cid(), size) && turns.isDue(request.user(), request.key())) {
+        if (size >= 0 && turns.isDue(request.user(), request.key())) {
             String refusal = refusal(request.user(), 0, size);
             if (!refusal.isEmpty()) {
                 refuse(request, refusal);
@@ -99,17 +94,6 @@ final class SizeChecks {
                 accept(request, size);
             }
         }
-    }
-
-    /** A direct pin that has just become recursive keeps the size of its one block for a moment. */
-    private boolean mayBeOutdated(Cid cid, long size) {
-        Pin pin = size <= MAX_BLOCK_BYTES ? services.pins().stored(cid) : null;
-        Instant made = pin == null ? null : pin.timestamp();
-        return made != null
-                && Duration.between(made, services.executors().clock().instant())
-                                .abs()
-                                .compareTo(SIZE_DELAY)
-                        < 0;
     }
 
     /** Stops content that is far too large long before it is complete. */
@@ -179,7 +163,7 @@ final class SizeChecks {
                     .anyMatch(stored -> stored.version() == request.version() && stored.size() == Request.UNCHECKED);
             if (isUndecided) {
                 write.run();
-                services.pins().reconcile(request.cid(), false);
+                services.pins().reconcile(request.cid());
             }
             return isUndecided;
         });

@@ -14,14 +14,21 @@
 package org.pinion.access.requests;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.maintenance.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
@@ -36,6 +43,9 @@ import org.pinion.spi.part.Parts;
 final class UserAdder implements Adder, MergingAdder {
     /** After this many blocks an upload reads the quota and the usage again. */
     private static final int BLOCKS_PER_LOOKUP = 64;
+
+    private static final Duration ADMISSION_POLL = Duration.ofMillis(100);
+    private static final Duration MAX_ADMISSION_WAIT = Duration.ofMinutes(10);
 
     private final UserView.Sources sources;
     private final Quotas quotas;
@@ -122,6 +132,40 @@ final class UserAdder implements Adder, MergingAdder {
                 alreadyPinned.accept(pin.cid());
             }
             parts.clear();
+            if (bytes < 0) {
+                awaitAdmission(pin.cid());
+            }
+        }
+
+        /** Only the holders can measure an archive, and it has not been added before its size has passed the quota. */
+        private void awaitAdmission(Cid cid) {
+            RequestServices services = sources.services();
+            long startNanos = services.executors().nanoTime();
+            Supplier<List<Request>> made = () -> services.records().of(cid, caller.user()).stream()
+                    .filter(request -> request.kind() == Request.Kind.PIN)
+                    .toList();
+            while (made.get().stream().anyMatch(request -> request.size() == Request.UNCHECKED)) {
+                if (services.executors().nanoTime() - startNanos > MAX_ADMISSION_WAIT.toNanos()
+                        || !Waits.pause(ADMISSION_POLL, new CompletableFuture<>())) {
+                    throw new ClusterException(
+                            ErrorCode.TIMEOUT,
+                            "no holder has measured " + cid + " within " + MAX_ADMISSION_WAIT.toMinutes()
+                                    + " minutes, so the quota may still refuse it; keep your copy until \"status\" shows it as pinned");
+                }
+            }
+            List<Request> refused = sources.changes()
+                    .end(
+                            cid,
+                            () -> made.get().stream()
+                                    .filter(request -> !request.holdsPin())
+                                    .toList());
+            if (!refused.isEmpty()) {
+                throw new QuotaExceededException(
+                        refused.get(0).refusal(),
+                        "bytes",
+                        quotas.storedBytes(caller.user()),
+                        quotas.of(caller.user()).bytes());
+            }
         }
 
         void stopCounting() {

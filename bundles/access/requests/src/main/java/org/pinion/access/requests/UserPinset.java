@@ -57,6 +57,20 @@ final class UserPinset implements Pinset, PinMerger {
         return change(pin, merge);
     }
 
+    @Override
+    public CompletionStage<Result> edit(Pin pin, PinMerge merge) {
+        return changes.<CompletionStage<Result>>start(() -> {
+                    if (own.request(pin.cid()) != null) {
+                        return merge(pin, merge);
+                    }
+                    if (!caller.role().includes(Role.MANAGE)) {
+                        throw OwnPins.notPinned();
+                    }
+                    return sources.merger().get().edit(pin, merge);
+                })
+                .thenCompose(result -> result);
+    }
+
     private CompletionStage<Result> change(Pin pin, @Nullable PinMerge merge) {
         return changes.<CompletionStage<Result>>start(() -> {
                     if (!actsAsOperator(pin)) {

@@ -63,6 +63,19 @@ final class UserStatuses implements PinStatuses {
         return sources.statuses().get();
     }
 
+    /** A caller who sees all pins still has to learn that the quota has not admitted their own request. */
+    private boolean showsSharedPin(Cid cid) {
+        if (!caller.seesAllPins()) {
+            return false;
+        }
+        Request request = own.request(cid);
+        return request == null || (request.holdsPin() && request.size() != Request.UNCHECKED);
+    }
+
+    private static TrackerStatus untilAdmitted(TrackerStatus status, Request request) {
+        return status == TrackerStatus.PINNED && request.size() == Request.UNCHECKED ? TrackerStatus.PINNING : status;
+    }
+
     /** A manager also retries other users' pins; a user who only sees them does not. */
     private boolean managesAll() {
         return caller.role().includes(Role.MANAGE);
@@ -70,7 +83,7 @@ final class UserStatuses implements PinStatuses {
 
     @Override
     public CompletionStage<GlobalPinInfo> status(Cid cid) {
-        return caller.seesAllPins() ? all().status(cid) : global(cid, own.request(cid), all()::status);
+        return showsSharedPin(cid) ? all().status(cid) : global(cid, own.request(cid), all()::status);
     }
 
     @Override
@@ -80,7 +93,7 @@ final class UserStatuses implements PinStatuses {
 
     @Override
     public CompletionStage<PinInfo> statusLocal(Cid cid) {
-        return caller.seesAllPins() ? all().statusLocal(cid) : local(cid, own.request(cid), all()::statusLocal);
+        return showsSharedPin(cid) ? all().statusLocal(cid) : local(cid, own.request(cid), all()::statusLocal);
     }
 
     @Override
@@ -192,7 +205,7 @@ final class UserStatuses implements PinStatuses {
                 peer.peername(),
                 peer.ipfsPeerId(),
                 peer.ipfsAddresses(),
-                request.holdsPin() ? peer.status() : TrackerStatus.PIN_ERROR,
+                request.holdsPin() ? untilAdmitted(peer.status(), request) : TrackerStatus.PIN_ERROR,
                 time == null || time.isBefore(request.createdAt()) ? made : time,
                 request.holdsPin() ? peer.error() : request.refusal(),
                 peer.attemptCount(),

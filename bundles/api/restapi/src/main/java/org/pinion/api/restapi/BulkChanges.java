@@ -28,13 +28,13 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 
 /** Makes the change that one entry of a list asks for, with the parameters of one request. May block on the datastore. */
@@ -134,7 +134,10 @@ final class BulkChanges {
         boolean keepsMode = !(entry.hasMode() || hasMode) || given.options().mode() == PinMode.DIRECT;
         PinMerge merge = new PinMerge(Set.of(), keepsMode);
         Pin merged = stored == null ? given : Pin.of(cid, merge.apply(given.options(), stored.options()));
-        boolean isSame = stored != null && merged.options().equals(stored.options());
+        boolean addsOperator = stored != null
+                && CallerPart.isOperator(caller)
+                && OwnerMarks.of(stored).operators() == null;
+        boolean isSame = stored != null && !addsOperator && merged.options().equals(stored.options());
         if (stored != null && isSame && (dryRun || isOperatorsAlone(stored))) {
             return CompletableFuture.completedFuture(new Outcome(stored, Change.UNCHANGED));
         }
@@ -145,9 +148,9 @@ final class BulkChanges {
                         .thenApply(result -> new Outcome(result.pin(), isSame ? Change.UNCHANGED : change));
     }
 
-    /** Any other pin may be held by somebody else's request, and would end with it unless the caller's own is written. */
+    /** Any other pin may have only other owners, and would end with them unless the caller's own is written. */
     private boolean isOperatorsAlone(Pin stored) {
-        return CallerPart.isOperator(caller) && !stored.options().metadata().containsKey(RequestedPins.METADATA_KEY);
+        return CallerPart.isOperator(caller) && !OwnerMarks.isMarked(stored);
     }
 
     /** Allocating blocks checks the options and finds peers as a pin does, but writes nothing. */

@@ -40,12 +40,21 @@ final class MergeParameters {
                     "With merge, the options to remove, separated by commas: name, expire-at, replication, origins,"
                             + " meta, meta-KEY, require, exclude, spread (Pinion)"));
 
+    static final Parameter EDIT = Parameter.query(
+            "edit",
+            ApiSchema.BOOLEAN,
+            "As merge, but the pin must exist, and the caller does not become one of its owners (Pinion)");
+
     private MergeParameters() {}
+
+    static boolean isEdit(Exchange.Request request) {
+        return PinParameters.bool(request, "edit", false);
+    }
 
     /** Null unless the request asks for a merge. */
     static @Nullable PinMerge of(Exchange.Request request) {
         List<String> lists = request.query().getOrDefault("clear", List.of());
-        if (!PinParameters.bool(request, "merge", false)) {
+        if (!PinParameters.bool(request, "merge", false) && !isEdit(request)) {
             if (!lists.isEmpty()) {
                 throw PinParameters.bad("parameter clear needs merge=true");
             }

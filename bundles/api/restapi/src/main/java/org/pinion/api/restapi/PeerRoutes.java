@@ -145,6 +145,9 @@ final class PeerRoutes {
         out.raw("{\"moved\":").number(progress.moved());
         out.raw(",\"remaining\":").number(progress.remaining());
         out.raw(",\"under_replicated\":").number(progress.underReplicated());
+        if (!progress.notice().isEmpty()) {
+            out.raw(",\"notice\":").string(progress.notice());
+        }
         out.raw(",\"done\":").raw(Boolean.toString(progress.done())).raw('}');
     }
 

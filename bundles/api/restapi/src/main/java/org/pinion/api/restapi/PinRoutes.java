@@ -114,6 +114,7 @@ final class PinRoutes implements AutoCloseable {
                 .parameters(CommonParameters.HASH)
                 .parameters(CommonParameters.PIN_OPTIONS)
                 .parameters(MergeParameters.ALL)
+                .parameters(MergeParameters.EDIT)
                 .response(Payload.json(Schemas.PIN))
                 .raw(dispatcher));
         Parameter rest = Parameter.path("path", "A CID or name, optionally followed by a path below it");
@@ -187,7 +188,11 @@ final class PinRoutes implements AutoCloseable {
         PinOptions options = options(exchange);
         PinMerge merge = MergeParameters.of(exchange.request());
         if (merge != null) {
-            return merged(exchange, merger.call(exchange.caller(), pins -> pins.merge(Pin.of(cid, options), merge)));
+            Pin pin = Pin.of(cid, options);
+            boolean edits = MergeParameters.isEdit(exchange.request());
+            return merged(
+                    exchange,
+                    merger.call(exchange.caller(), pins -> edits ? pins.edit(pin, merge) : pins.merge(pin, merge)));
         }
         return Replies.later(
                 exchange,

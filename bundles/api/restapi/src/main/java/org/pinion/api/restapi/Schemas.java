@@ -273,6 +273,7 @@ final class Schemas {
             .field("remaining", INTEGER)
             .field("under_replicated", INTEGER)
             .field("done", BOOLEAN)
+            .optionalField("notice", STRING)
             .named("RemovalProgress");
 
     private Schemas() {}

@@ -127,6 +127,9 @@ final class PeerCommands {
                 last = call.unlessInterrupted(now);
             }
         } finally {
+            if (!last.notice().isEmpty()) {
+                err.println(peer + ": " + last.notice());
+            }
             if (last.underReplicated() > 0) {
                 err.println(
                         "pins left with fewer complete copies than replication_factor_min: " + last.underReplicated()

@@ -72,7 +72,12 @@ final class LeaveCommand implements Callable<Integer> {
                     + ": start it, so that it lets go of the cluster's pins");
         }
         StringBuilder result = new StringBuilder();
-        StoppedPeer.open(parent.surroundings, FollowCommand.NAME, cluster.folder(), FollowedCluster.STORED, doing,
+        StoppedPeer.open(
+                parent.surroundings,
+                FollowCommand.NAME,
+                cluster.folder(),
+                FollowedCluster.STORED,
+                doing,
                 (files, store) -> result.append(unpin(node, new TrackedPins(store))));
         return result.toString();
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.Replication;
+import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * What an import puts in the place of what its pins say.
@@ -24,14 +25,16 @@ import org.pinion.spi.config.Replication;
  * @param min replication factor; 0 = as the pins say
  * @param max the same for the upper one
  * @param allocations the peers of every pin; empty = as the pins say
+ * @param restoresOwners whether owners that have ended since the export are brought back when the peer runs
  */
-record PinChanges(int min, int max, List<PeerId> allocations) {
+record PinChanges(int min, int max, List<PeerId> allocations, boolean restoresOwners) {
     boolean isNone() {
-        return min == 0 && max == 0 && allocations.isEmpty();
+        return min == 0 && max == 0 && allocations.isEmpty() && !restoresOwners;
     }
 
     /** The pin with the changes. */
-    Pin apply(Pin pin) {
+    Pin apply(Pin saved) {
+        Pin pin = restoresOwners ? OwnerMarks.asRestored(saved) : saved;
         Pin changed = allocations.isEmpty() ? pin : pin.withAllocations(allocations);
         if (min == 0 && max == 0) {
             return changed;

@@ -211,7 +211,7 @@ final class StateCommand {
 
         @Override
         public Integer call() throws IOException {
-            PinChanges changes = new PinChanges(min, max, peers());
+            List<PeerId> peers = peers();
             if (!parent.confirmed(force, "The pinset (state) of this peer will be replaced. Continue?")) {
                 return 0;
             }
@@ -221,6 +221,8 @@ final class StateCommand {
                 source.check();
             }
             parent.replacePins(consensus, "importing state", (state, store, saveOld) -> {
+                // Records that stay may be newer than the pins.
+                PinChanges changes = new PinChanges(min, max, peers, source == null && !RecordRows.isEmpty(store));
                 try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
                     state.importFrom(store, in, saveOld);
                 }

@@ -36,23 +36,23 @@ class PinChangesTest {
 
     @Test
     void factorsAndPeersTakeThePlaceOfThoseOfEveryPin() {
-        Pin changed = new PinChanges(2, 3, List.of(PEER)).apply(PIN);
+        Pin changed = new PinChanges(2, 3, List.of(PEER), false).apply(PIN);
         assertThat(changed.allocations()).containsExactly(PEER);
         assertThat(changed.options())
                 .isEqualTo(PIN.options().toBuilder().replication(2, 3).build());
-        assertThat(new PinChanges(0, 3, List.of()).apply(PIN).options().replicationMin())
+        assertThat(new PinChanges(0, 3, List.of(), false).apply(PIN).options().replicationMin())
                 .isEqualTo(1);
     }
 
     @Test
     void withoutChangesAPinStaysAsItIs() {
-        assertThat(new PinChanges(0, 0, List.of()).isNone()).isTrue();
-        assertThat(new PinChanges(0, 0, List.of()).apply(PIN)).isSameAs(PIN);
+        assertThat(new PinChanges(0, 0, List.of(), false).isNone()).isTrue();
+        assertThat(new PinChanges(0, 0, List.of(), false).apply(PIN)).isSameAs(PIN);
     }
 
     @Test
     void factorsThatDoNotAgreeWithThoseOfAPinAreRefused() {
-        assertThatThrownBy(() -> new PinChanges(2, 0, List.of()).apply(PIN))
+        assertThatThrownBy(() -> new PinChanges(2, 0, List.of(), false).apply(PIN))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining("replication_factor_min is larger than max");
     }

@@ -115,7 +115,9 @@ final class RepairCommands {
     }
 
     private List<Map<?, ?>> peersWithTrash(Map<String, Object> status) {
-        return StatusDocuments.peers(status).stream().<Map<?, ?>>map(this::withTrash).toList();
+        return StatusDocuments.peers(status).stream()
+                .<Map<?, ?>>map(this::withTrash)
+                .toList();
     }
 
     /** Adds what "safe to remove" does not cover to the message of a peer. */
@@ -201,7 +203,8 @@ final class RepairCommands {
     private void checkKnown(PeerId peer) {
         if (!parts.names.get().members().contains(peer)
                 && !controller.status().graceLeft().containsKey(peer)
-                && StatusDocuments.peers(documents.ofCluster()).stream().noneMatch(row -> peer.toString().equals(row.get("peer")))) {
+                && StatusDocuments.peers(documents.ofCluster()).stream()
+                        .noneMatch(row -> peer.toString().equals(row.get("peer")))) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,
                     peer + " is no member and holds no pins; \"ipfs-cluster-ctl peers states\" lists the peers");

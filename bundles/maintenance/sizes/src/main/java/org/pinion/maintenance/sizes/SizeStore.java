@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
@@ -128,6 +129,12 @@ final class SizeStore implements PinSizes {
     public OptionalLong size(Cid cid) {
         SizeRow row = get(cid);
         return row == null ? OptionalLong.empty() : OptionalLong.of(row.bytes());
+    }
+
+    @Override
+    public OptionalLong sizeAtDepth(Pin pin) {
+        SizeRow row = get(pin.cid());
+        return row == null || !row.describes(pin) ? OptionalLong.empty() : OptionalLong.of(row.bytes());
     }
 
     @Override

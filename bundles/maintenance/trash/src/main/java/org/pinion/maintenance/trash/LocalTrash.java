@@ -26,7 +26,6 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinType;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
@@ -111,8 +110,8 @@ final class LocalTrash implements UnpinRetention, PinsetListener {
 
     @Override
     public void pinned(Pin pin) {
-        // The tracker needs the entry of a direct pin to replace a recursive pin that the node has kept.
-        if (size() > 0 && !isDirect(pin) && changes.offer(pin.cid())) {
+
+        if (size() > 0 && changes.offer(pin.cid())) {
             changed.run();
         }
     }
@@ -125,10 +124,6 @@ final class LocalTrash implements UnpinRetention, PinsetListener {
             }
             changed.run();
         }
-    }
-
-    private static boolean isDirect(Pin pin) {
-        return pin.maxDepth() == 0 && pin.type() == PinType.DATA;
     }
 
     /** The entries, without looking for new removals. */
@@ -217,7 +212,7 @@ final class LocalTrash implements UnpinRetention, PinsetListener {
         List<TrashEntry> pinnedAgain = new ArrayList<>();
         for (Cid cid : cids) {
             TrashEntry entry = store.get(cid);
-            if (entry != null && pins.get(cid).filter(pin -> !isDirect(pin)).isPresent()) {
+            if (entry != null && pins.contains(cid)) {
                 pinnedAgain.add(entry);
             }
         }

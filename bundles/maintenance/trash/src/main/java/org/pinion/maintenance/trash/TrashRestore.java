@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -35,6 +36,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
 
@@ -125,7 +127,7 @@ final class TrashRestore implements Cursor<Map<String, Object>> {
     private void restore(List<TrashedPin> pins) {
         Instant now = services.clock.instant();
         List<Pin> writes = new ArrayList<>();
-        List<Map<String, Object>> results = new ArrayList<>();
+        List<Supplier<Map<String, Object>>> results = new ArrayList<>();
         int accepted = 0;
         for (TrashedPin trashed : pins) {
             try {
@@ -139,11 +141,11 @@ final class TrashRestore implements Cursor<Map<String, Object>> {
                             .toList());
                 }
                 writes.add(trashed.restored(cluster.members(), now));
-                results.add(accepted(trashed, holders, trashed.pin().isExpired(now)));
+                results.add(() -> accepted(trashed, holders, trashed.pin().isExpired(now)));
                 accepted++;
             } catch (ClusterException | IllegalArgumentException e) {
                 refused++;
-                results.add(line(
+                results.add(() -> line(
                         trashed,
                         false,
                         List.of(),
@@ -153,7 +155,7 @@ final class TrashRestore implements Cursor<Map<String, Object>> {
         }
         write(writes);
         restored += accepted;
-        lines.addAll(results);
+        results.forEach(result -> lines.add(result.get()));
         if (accepted > 0 && !request.dryRun) {
             services.done.accept(accepted);
         }
@@ -203,8 +205,19 @@ final class TrashRestore implements Cursor<Map<String, Object>> {
                         ? "; no complete copy is known, so the peers will search for the content"
                         : " from "
                                 + holders.stream().map(cluster::name).sorted().collect(Collectors.joining(", ")))
-                + (expired ? "; it had expired, so it has no expiry now" : "");
+                + (expired ? "; it had expired, so it has no expiry now" : "")
+                + (wasTakenOver(trashed.pin())
+                        ? "; its former owner cannot be restored, so the operator owns it now"
+                        : "");
         return line(trashed, !request.dryRun, holders, expired, message);
+    }
+
+    private boolean wasTakenOver(Pin removed) {
+        return OwnerMarks.of(removed).operators() == null
+                && services.state
+                        .get(removed.cid())
+                        .filter(pin -> OwnerMarks.of(pin).operators() != null)
+                        .isPresent();
     }
 
     private Map<String, Object> line(

@@ -134,7 +134,6 @@ class LocalTrashTest {
     void aDirectPinReplacesTheRecursiveOneThatWasKept() {
         trash(1);
         peer.pin(direct(1));
-        assertThat(peer.world.ipfs.unpinning).containsKey(cid(1));
         assertThat(peer.world.ipfs.held).containsEntry(cid(1), IpfsPinStatus.DIRECT);
         assertThat(status(1)).isEqualTo(TrackerStatus.PINNED);
     }

@@ -276,6 +276,14 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
         }
     }
 
+    @Override
+    public Optional<Duration> offset(PeerId peer) {
+        now(); // discards the measurements if the clock was set
+        synchronized (senders) {
+            return senders.offset(peer);
+        }
+    }
+
     /** The time, after everything was moved if this machine's clock was set: nobody died by that. */
     private Instant now() {
         synchronized (clock) {

@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 
@@ -164,6 +165,15 @@ final class SenderClocks {
             }
         });
         return apart;
+    }
+
+    /** The estimate for one peer, however few samples it rests on; empty if there is none, or it is beyond the range. */
+    Optional<Duration> offset(PeerId peer) {
+        return Optional.ofNullable(senders.get(peer))
+                .map(sender -> sender.difference)
+                .filter(difference -> Math.abs(difference) < LONGEST)
+                .map(difference ->
+                        Math.abs(difference) > TOLERANCE.toNanos() ? Duration.ofNanos(difference) : Duration.ZERO);
     }
 
     /** This peer's own clock was set: everything is found out again. */

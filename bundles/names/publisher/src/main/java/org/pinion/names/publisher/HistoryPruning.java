@@ -48,7 +48,7 @@ final class HistoryPruning {
                 store.delete(name, version);
             }
         }
-        List<PublishAttempt> running = history.running(now);
+        List<PublishAttempt> running = history.unfinished();
         count = 0;
         for (PublishAttempt attempt : history.attempts()) {
             if (history.hasSucceeded(attempt)) {

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.publisher.keys.RecordSigner;
 import org.pinion.names.publisher.settings.NameSettings;
 import org.pinion.names.publisher.store.VersionHistory;
@@ -41,6 +42,7 @@ final class NameUpkeep implements ProblemSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration PIN_CHECK_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration STANDBY_CHECK_INTERVAL = Duration.ofMinutes(10);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int MAX_LISTED = 5;
@@ -53,7 +55,7 @@ final class NameUpkeep implements ProblemSource, AutoCloseable {
     private final LastingProblem upkeepFailing;
     private final LastingProblem followFailing;
     private final AtomicBoolean queued = new AtomicBoolean();
-    private final AtomicBoolean pinWasLost = new AtomicBoolean();
+
     private final Map<String, PinCheck> pinChecks = new HashMap<>();
     private Cancellable timer = () -> {};
     private volatile List<Problem> problems = List.of();
@@ -78,12 +80,6 @@ final class NameUpkeep implements ProblemSource, AutoCloseable {
         }
     }
 
-    /** Compares all names with the pin set soon. Never blocks. */
-    void pinLost() {
-        pinWasLost.set(true);
-        wake();
-    }
-
     private void run() {
         queued.set(false);
         timer.cancel();
@@ -104,15 +100,13 @@ final class NameUpkeep implements ProblemSource, AutoCloseable {
     private void tend(List<VersionHistory> all) {
         names.peers().surveyIfDue();
         boolean isCoordinator = names.peers().isCoordinator();
-        if (pinWasLost.getAndSet(false) || !isCoordinator) {
-            pinChecks.clear();
-        }
+
         pinChecks.keySet().retainAll(all.stream().map(VersionHistory::name).collect(Collectors.toSet()));
         names.republisher().send(all, isCoordinator, settings.get());
         List<String> failures = new ArrayList<>();
         for (VersionHistory listed : all) {
             VersionHistory history = names.store().get(listed.name());
-            Stream.of(isCoordinator ? checkPins(history) : "", renew(history))
+            Stream.of(checkPins(history, isCoordinator), renew(history))
                     .filter(failure -> !failure.isEmpty())
                     .findFirst()
                     .ifPresent(failure -> failures.add(history.name() + ": " + failure));
@@ -134,7 +128,7 @@ final class NameUpkeep implements ProblemSource, AutoCloseable {
         }
     }
 
-    private String checkPins(VersionHistory history) {
+    private String checkPins(VersionHistory history, boolean prunes) {
         PinCheck last = pinChecks.get(history.name());
         if (last != null && last.history.equals(history) && executors.nanoTime() - last.dueNanos < 0) {
             return last.failure;
@@ -142,17 +136,18 @@ final class NameUpkeep implements ProblemSource, AutoCloseable {
         String failure = "";
         boolean settled = false;
         try {
-            // Old versions go only when all kept ones are pinned.
-            settled = names.pins().restore(history);
-            if (settled) {
-                names.pins().release(history);
-                HistoryPruning.prune(names.store(), history, executors.clock().instant());
+            List<Cid> pending = names.pins().review(history);
+            settled = pending.isEmpty();
+            if (!settled && last != null && last.history.equals(history)) {
+                failure = "the pin " + pending.get(0) + " does not match its versions yet";
+            } else if (settled && prunes) {
+                names.pins().agreedTime().ifPresent(now -> HistoryPruning.prune(names.store(), history, now));
             }
         } catch (ClusterException e) {
             settled = false;
             failure = e.getMessage();
         }
-        Duration wait = settled ? PIN_CHECK_INTERVAL : RETRY_INTERVAL;
+        Duration wait = !settled ? RETRY_INTERVAL : prunes ? PIN_CHECK_INTERVAL : STANDBY_CHECK_INTERVAL;
         pinChecks.put(history.name(), new PinCheck(history, executors.nanoTime() + wait.toNanos(), failure));
         return failure;
     }

@@ -16,6 +16,7 @@ package org.pinion.names.publisher;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +39,7 @@ import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
 import org.pinion.names.publisher.keys.SealingSecrets;
 import org.pinion.names.publisher.pins.VersionPins;
+import org.pinion.names.publisher.pins.VersionSource;
 import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.publishing.Republisher;
 import org.pinion.names.publisher.publishing.ReservedBytes;
@@ -45,11 +47,11 @@ import org.pinion.names.publisher.settings.NameSettings;
 import org.pinion.names.publisher.store.NameLookup;
 import org.pinion.names.publisher.store.NameStore;
 import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.names.publisher.store.VersionIndex;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
@@ -60,6 +62,7 @@ import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.names.VersionReservations;
+import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerQueries;
@@ -88,6 +91,7 @@ public final class NamesComponent {
     private final NameFollower follower;
     private final NameUpkeep upkeep;
     private final Lane loader;
+    private final Executors executors;
     private final InstantSource clock;
     private final List<ServiceRegistration<?>> registrations = new CopyOnWriteArrayList<>();
     private volatile NameSettings settings;
@@ -103,13 +107,14 @@ public final class NamesComponent {
             @Reference EventLog events,
             @Reference Executors executors) {
         this.context = context;
+        this.executors = executors;
         settings = NameSettings.of(section);
         parts = new Parts(context);
         records = parts.of(ClusterRecords.class);
         loader = executors.lane("names.records", 16);
         clock = executors.clock();
         PeerId self = peerSecrets.peerId();
-        lookup = new NameLookup(clock);
+        lookup = new NameLookup();
         store = new NameStore(records, this::storeChanged);
         String configured =
                 peerSecrets.value(NameSettings.PID, "secret").orElse("").replace("\"", "");
@@ -121,7 +126,7 @@ public final class NamesComponent {
                 peers,
                 parts.of(PeerQueries.class),
                 () -> clock.instant().plus(settings.lifetime()));
-        VersionPins pins = new VersionPins(parts, lookup, executors, this::pinLost);
+        VersionPins pins = new VersionPins(parts);
         NamePublisher publisher = new NamePublisher(self, store, secrets, peers, signer, executors, events);
         Republisher republisher = new Republisher(store, publisher, signer, peers, parts, executors);
         follower = new NameFollower(self, store, pins, parts, executors, events);
@@ -137,7 +142,7 @@ public final class NamesComponent {
                 new FollowEndpoints(requests, follower, clock));
 
         register(RecordListener.class, this::recordChanged);
-        register(PinsetListener.class, pins);
+
         register(ProblemSource.class, upkeep);
         register(QueryHandler.class, signer.handler());
         peers.handlers().forEach(handler -> register(QueryHandler.class, handler));
@@ -205,6 +210,10 @@ public final class NamesComponent {
         }
         if (!isLoaded) {
             isLoaded = true;
+            // The follows come first and go last: an unlisted version counts as ended, so its listed successor must be
+            // visible.
+            register(OwnerSource.class, new VersionSource(VersionIndex.FOLLOW, store, lookup, executors::nanoTime));
+            register(OwnerSource.class, new VersionSource(VersionIndex.NAME, store, lookup, executors::nanoTime));
             register(PinClaims.class, lookup);
             register(VersionOwners.class, lookup);
             register(VersionReservations.class, new ReservedBytes(store, parts, clock));
@@ -220,10 +229,6 @@ public final class NamesComponent {
         }
     }
 
-    private void pinLost() {
-        upkeep.pinLost();
-    }
-
     @Modified
     void modified(Map<String, Object> section) {
         settings = NameSettings.of(section);
@@ -232,6 +237,7 @@ public final class NamesComponent {
     @Deactivate
     void close() {
         loader.close();
+        Collections.reverse(registrations);
         registrations.forEach(ServiceRegistration::unregister);
         parts.close();
         upkeep.close();

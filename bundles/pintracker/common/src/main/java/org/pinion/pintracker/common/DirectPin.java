@@ -60,7 +60,8 @@ final class DirectPin {
                 .thenCompose(ended -> isRecursive())
                 .thenCompose(recursive -> recursive ? unpinAndPin() : attempt)
                 // An interrupted attempt may have left the guard too. If it stays, it costs one block.
-                .thenCompose(pinned -> withGuard(guard -> node.unpin(guard.cid())).exceptionally(stays -> null)));
+                .thenCompose(
+                        pinned -> withGuard(guard -> node.unpin(guard.cid())).exceptionally(stays -> null)));
     }
 
     private CompletableFuture<Void> unpinAndPin() {

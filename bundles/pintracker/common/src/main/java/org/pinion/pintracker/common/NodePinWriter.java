@@ -54,10 +54,11 @@ final class NodePinWriter {
             return CompletableFuture.completedFuture(null);
         }
         OperationSteps steps = new OperationSteps(lane);
-        return steps.endingWith(steps.run(() -> node.unpin(cid)).thenCompose(unpinned -> steps.run(() -> {
-            made.remove(cid);
-            return CompletableFuture.completedFuture(null);
-        })));
+        return steps.endingWith(steps.run(() -> node.unpin(cid))
+                .thenCompose(unpinned -> steps.run(() -> {
+                    made.remove(cid);
+                    return CompletableFuture.completedFuture(null);
+                })));
     }
 
     /** Pins a CID. Cancelling the result cancels the work. */
@@ -88,6 +89,8 @@ final class NodePinWriter {
         }
         TrackRow row = rows.get(pin.cid());
         DirectPin direct = new DirectPin(lane, node, pin);
-        return row != null && row.recursive() && !isVolunteers(pin.cid()) ? direct.replacingRecursive() : direct.keepingRecursive();
+        return row != null && row.recursive() && !isVolunteers(pin.cid())
+                ? direct.replacingRecursive()
+                : direct.keepingRecursive();
     }
 }

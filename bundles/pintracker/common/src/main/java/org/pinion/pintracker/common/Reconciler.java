@@ -164,7 +164,8 @@ final class Reconciler {
             return adopt ? new Correction(tracked.cid(), null, TrackRow.pinned(pin, nowMillis)) : null;
         }
         if (held.isPinned(pin.maxDepth())) {
-            boolean right = row != null && row.phase() == TrackRow.Phase.PINNED && row.recursive() == (pin.maxDepth() != 0);
+            boolean right =
+                    row != null && row.phase() == TrackRow.Phase.PINNED && row.recursive() == (pin.maxDepth() != 0);
             return right ? null : new Correction(tracked.cid(), row, TrackRow.pinned(pin, nowMillis));
         }
         // a CID without a row was never pinned here and still has to be queued

@@ -158,7 +158,8 @@ final class TrackerEngine {
                 intake::processed,
                 this::release));
         gate = new UnpinGate(log, lane, dependencies.parts, workLeft);
-        nodePins = new NodePinWriter(lane, rows, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
+        nodePins = new NodePinWriter(
+                lane, rows, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
         releases = new CopyReleases(operations, rows, this::unpinIfDue);
         unpinning = new Unpinner(new Unpinner.Dependencies(
                 clock,
@@ -425,14 +426,19 @@ final class TrackerEngine {
     /** Applies corrections to the rows that are unchanged since they were compared. Runs in the lane. */
     void correct(List<Reconciler.Correction> corrections) {
         lane.assertInside();
-        results.correct(operations, corrections.stream().filter(one -> !adoptsVolunteersPin(one)).toList());
+        results.correct(
+                operations,
+                corrections.stream().filter(one -> !adoptsVolunteersPin(one)).toList());
     }
 
     /** The copy of a remote pin gets a row only in order to be unpinned, which never happens to the volunteer's. */
     private boolean adoptsVolunteersPin(Reconciler.Correction correction) {
         return nodePins.isVolunteers(correction.cid())
                 && correction.expected() == null
-                && state.get().get(correction.cid()).filter(assignment::isElsewhere).isPresent();
+                && state.get()
+                        .get(correction.cid())
+                        .filter(assignment::isElsewhere)
+                        .isPresent();
     }
 
     private void dispatch() {

@@ -180,7 +180,10 @@ final class Unpinner {
             if (operation.kind() == TrackerOperation.Kind.UNPIN) {
                 results.report(operation.cid(), TrackerStatus.UNPINNING, operation.attempts());
             }
-            dependencies.runner.run(operation, () -> dependencies.nodePins.unpin(node, operation.cid()), failure -> ended(operation, failure));
+            dependencies.runner.run(
+                    operation,
+                    () -> dependencies.nodePins.unpin(node, operation.cid()),
+                    failure -> ended(operation, failure));
         }
     }
 

@@ -156,7 +156,9 @@ class DowngradeTest {
                 if (held.get(pin.cid()) == IpfsPinStatus.RECURSIVE) {
                     return CompletableFuture.failedFuture(new IllegalStateException("already pinned recursively"));
                 }
-                held.keySet().forEach(guard -> guarded.addAll(DagCbor.links(guard.multihash().digest())));
+                held.keySet()
+                        .forEach(guard ->
+                                guarded.addAll(DagCbor.links(guard.multihash().digest())));
             }
             return world.ipfs.pin(pin);
         }

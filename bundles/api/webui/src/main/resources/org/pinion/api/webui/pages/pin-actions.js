@@ -218,7 +218,7 @@ export async function change(selected) {
     const options = changedOptions(form, pin);
     if (Object.keys(options).length > 0) {
       save.disabled = true;
-      const failures = await forEachPin(selected, ({cid}) => mergePin(cid, options));
+      const failures = await forEachPin(selected, ({cid}) => mergePin(cid, {...options, edit: 'true'}));
       save.disabled = false;
       if (failures.length === selected.length && box.open) {
         problem.textContent = plainly(failures[0].message);

@@ -35,10 +35,10 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * The requests that an import sends to the cluster. They are repeated with backoff while the peer is busy or unreachable.
@@ -100,7 +100,7 @@ final class TargetCluster {
     Holders holders(Pin pin, Arrival arrival) {
         PinOptions placement = PinOptions.builder()
                 .replication(pin.options().replicationMin(), pin.options().replicationMax())
-                .metadata(pin.options().metadata())
+                .metadata(OwnerMarks.strip(pin).options().metadata())
                 .userAllocations(pin.allocations())
                 .build();
         return new Holders(placement, arrival.lacking().equals(Set.of(contacted)));
@@ -117,9 +117,9 @@ final class TargetCluster {
         }
     }
 
-    /** A pin that users have requested ends with their requests, so the caller pins it too, with the options that it has. */
+    /** A pin that others own ends with them, so the caller pins it too, with the options that it has. */
     void retain(Pin existing) {
-        if (existing.options().metadata().containsKey(RequestedPins.METADATA_KEY)) {
+        if (OwnerMarks.isMarked(existing)) {
             retrying(() -> merge(existing.cid()));
         }
     }

@@ -85,11 +85,9 @@ public final class RepairParts {
         denylist = parts.of(Denylist.class);
     }
 
-    /** The stored version of a pin, unless it has expired. */
+    /** The stored version of a pin. Only the expiry job decides that a pin has expired, so it needs its copies until it is removed. */
     public Optional<Pin> currentPin(Cid cid) {
-        return state.get()
-                .get(cid)
-                .filter(pin -> !pin.isExpired(executors.clock().instant()));
+        return state.get().get(cid);
     }
 
     /** Whether a denylist blocks a pin, so that no peer could fetch a new copy. */

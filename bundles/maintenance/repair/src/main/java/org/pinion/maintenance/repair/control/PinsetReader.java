@@ -13,7 +13,6 @@
  */
 package org.pinion.maintenance.repair.control;
 
-import java.time.Instant;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -36,7 +35,7 @@ final class PinsetReader {
 
     /** Passes the movable pins of the next batch to a sink until that returns false; returns false at the end of the pin set. */
     boolean read(Predicate<Pin> sink) {
-        Instant now = parts.executors.clock().instant();
+
         try (Cursor<Pin> pins = parts.state.get().list(after)) {
             for (int i = 0; i < BATCH; i++) {
                 Pin pin = pins.next();
@@ -44,7 +43,7 @@ final class PinsetReader {
                     return false;
                 }
                 after = pin.cid();
-                if (PinNeed.isMovable(pin) && !pin.isExpired(now) && !sink.test(pin)) {
+                if (PinNeed.isMovable(pin) && !sink.test(pin)) {
                     break;
                 }
             }

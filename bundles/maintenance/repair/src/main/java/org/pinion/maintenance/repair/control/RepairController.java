@@ -251,7 +251,8 @@ public final class RepairController implements ReplicaController, AutoCloseable 
         long now = parts.executors.nanoTime();
         Duration interval = parts.config.get().settings().pinRecoverInterval();
         if (polledNanos == null || now - polledNanos >= interval.toNanos()) {
-            polledNanos = now;
+            // Without jitter, every poll could coincide with a holder's retry, which has the same interval.
+            polledNanos = now + parts.executors.random().nextLong(1 + interval.toNanos() / 2);
             watch.deputy().ifPresent(deputy -> poll.request(List.of(deputy)));
             poll.request(
                     active.holders.stream().filter(cluster.online()::contains).toList());
@@ -376,6 +377,12 @@ public final class RepairController implements ReplicaController, AutoCloseable 
     @Override
     public boolean isLeaving(PeerId peer) {
         return states.of(peer) != null;
+    }
+
+    @Override
+    public boolean isRetired(PeerId peer) {
+        Departure state = states.of(peer);
+        return state != null && state.retired();
     }
 
     @Override

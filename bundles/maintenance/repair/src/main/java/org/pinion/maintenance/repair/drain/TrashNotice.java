@@ -47,7 +47,8 @@ public final class TrashNotice {
     public static String of(RepairParts parts, PeerId peer) {
         TrashNotice notice = new TrashNotice(parts, peer);
         try {
-            if (parts.names.get().live().stream().noneMatch(member -> member.peer().equals(peer))) {
+            if (parts.names.get().live().stream()
+                    .noneMatch(member -> member.peer().equals(peer))) {
                 return UNKNOWN + "it is offline";
             }
             return notice.describe(notice.count());

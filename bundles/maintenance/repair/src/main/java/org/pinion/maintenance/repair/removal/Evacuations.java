@@ -13,7 +13,6 @@
  */
 package org.pinion.maintenance.repair.removal;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,7 +81,6 @@ public final class Evacuations implements PeerEvacuation {
      */
     @Nullable
     Cid nextBatch(@Nullable Cid after, Predicate<Pin> wanted, List<Pin> batch) {
-        Instant now = parts.executors.clock().instant();
         Cid last = null;
         try (Cursor<Pin> pins = parts.state.get().list(after)) {
             for (int read = 0; batch.size() < BATCH && read < BATCH * BATCH; read++) {
@@ -91,7 +89,7 @@ public final class Evacuations implements PeerEvacuation {
                     return null;
                 }
                 last = pin.cid();
-                if (wanted.test(pin) && !pin.isExpired(now)) {
+                if (wanted.test(pin)) {
                     batch.add(pin);
                 }
             }

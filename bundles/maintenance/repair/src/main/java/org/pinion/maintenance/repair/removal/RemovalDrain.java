@@ -76,6 +76,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
     private long total;
     private long remaining;
     private long underReplicated;
+    private String trash = "";
     private long atRisk;
     private String example = "";
 
@@ -127,7 +128,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
                     "too few other peers are online with free space. Nothing was changed. Add a peer, free some space or"
                             + " lower the replication factor");
         }
-        String trash = TrashNotice.of(parts, peer);
+        trash = TrashNotice.of(parts, peer);
         if (!trash.isEmpty()) {
             LOG.warn("{} is being removed; {}", parts.name(peer), trash);
         }
@@ -256,7 +257,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
 
     @Override
     public PeerRemoval.Progress progress() {
-        return new PeerRemoval.Progress(Math.max(0, total - remaining), remaining, underReplicated, false);
+        return new PeerRemoval.Progress(Math.max(0, total - remaining), remaining, underReplicated, false, trash);
     }
 
     @Override

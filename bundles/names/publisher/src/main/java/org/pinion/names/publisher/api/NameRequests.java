@@ -32,6 +32,7 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
@@ -155,16 +156,39 @@ public final class NameRequests {
                 keepsReplication ? current.replicationMin() : min,
                 keepsReplication ? current.replicationMax() : max);
         try {
-            config.get()
-                    .settings()
-                    .withDefaults(PinOptions.builder()
-                            .replication(policy.replicationMin(), policy.replicationMax())
-                            .build());
+            replication(policy);
         } catch (ClusterException e) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST, e.getMessage() + "; give both replication-min and replication-max", e);
         }
+        Caller caller = call.exchange().caller();
+        if (!caller.role().includes(Role.OWN)
+                && history.keptVersions().stream()
+                        .anyMatch(version -> !version.owner().equals(caller.user()))) {
+            checkNotWeaker(policy, current, history.name());
+        }
         return policy;
+    }
+
+    /** A role that cannot unpin must not remove the versions of others by keeping fewer versions or copies. */
+    private void checkNotWeaker(VersionPolicy policy, VersionPolicy current, String name) {
+        PinTerms wanted = replication(policy);
+        if (policy.keep() < current.keep()
+                || wanted.strongest(replication(current)).min() != wanted.min()) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    name + " keeps " + current.keep() + " versions with replication-min "
+                            + replication(current).min()
+                            + ". Some are not yours, so lowering either needs the role own; publish without these options");
+        }
+    }
+
+    private PinTerms replication(VersionPolicy policy) {
+        return PinTerms.of(config.get()
+                .settings()
+                .withDefaults(PinOptions.builder()
+                        .replication(policy.replicationMin(), policy.replicationMax())
+                        .build()));
     }
 
     static Duration duration(String parameter, String text, Duration min, Duration max) {

@@ -247,8 +247,7 @@ public final class NameFollower implements AutoCloseable {
             PublishAttempt attempt = running.get(i);
             String obstacle;
             try {
-                ReplicationCheck.Copies copies = replication.of(
-                        pins.ensure(history, attempt.cid(), history.policy().orElseThrow(), List.of()));
+                ReplicationCheck.Copies copies = replication.of(pins.ensure(history, attempt, List.of()));
                 if (copies.areEnough()) {
                     supersede(history, running.subList(i + 1, running.size()));
                     switchTo(history.name(), attempt);
@@ -269,10 +268,10 @@ public final class NameFollower implements AutoCloseable {
     private void switchTo(String name, PublishAttempt attempt) {
         VersionHistory history = store.get(name);
         long sequence = history.nextSequence(now(), self);
-        store.put(
-                name,
-                attempt.succeeded(sequence, sequence, now())
-                        .withPolicy(history.policy().orElseThrow()));
+        NameVersion version = attempt.succeeded(sequence, sequence, now())
+                .withPolicy(history.policy().orElseThrow());
+        store.put(name, version);
+        pins.switched(name, version);
         String message = "the followed name " + name + " is replicated as " + attempt.cid();
         LOG.info(message);
         events.publish(new Event("follow.switched", Map.of("name", name, "message", message)));

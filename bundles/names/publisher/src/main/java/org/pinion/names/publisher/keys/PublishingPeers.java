@@ -158,7 +158,7 @@ public final class PublishingPeers {
         return secretIds;
     }
 
-    /** Whether this peer releases old versions, polls followed names and sends records to the network. */
+    /** Whether this peer prunes histories, polls followed names and sends records to the network. */
     public boolean isCoordinator() {
         return isFirstOf(others(ids -> true));
     }

@@ -14,104 +14,42 @@
 package org.pinion.names.publisher.pins;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.common.Waits;
+import org.pinion.names.publisher.store.NameVersion;
+import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.names.publisher.store.VersionIndex;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.access.RequestedPins;
-import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.cluster.RequestedPinStore;
-import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.exec.Executors;
+import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the pin set in step with the versions. A pin that a version adds carries {@link PinClaims#MARKER}, and only such pins are
- * ever removed, so whoever else has pinned the same CID keeps it. Thread-safe; all but the listener's methods may block.
- */
-public final class VersionPins implements PinsetListener {
+/** Claims the pins of attempts and versions. The cluster releases them when their records say so. Thread-safe; blocks. */
+public final class VersionPins {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final int MAX_REMEMBERED = 1024;
-
-    /** A version can arrive before its pin. Pinning it again at once would compete with that pin for the allocations. */
-    private static final Duration ARRIVAL_TIME = Duration.ofSeconds(30);
 
     private final Part<Pinset> pinset;
-    private final Part<RequestedPinStore> requested;
-    private final PinClaims claims;
-    private final Executors executors;
-    private final Runnable onLoss;
-    private final Map<Cid, Pin> removed = Collections.synchronizedMap(recent());
-    private final Map<Cid, Long> missingSinceNanos = Collections.synchronizedMap(recent());
+    private final Part<PinOwners> owners;
 
-    /** {@code onLoss} runs when a claimed pin was removed, as a peer of IPFS Cluster can do. It must not block. */
-    public VersionPins(Parts parts, PinClaims claims, Executors executors, Runnable onLoss) {
+    /** Looks its services up when they are needed. */
+    public VersionPins(Parts parts) {
         pinset = parts.of(Pinset.class);
-        requested = parts.of(RequestedPinStore.class);
-        this.claims = claims;
-        this.executors = executors;
-        this.onLoss = onLoss;
-    }
-
-    private static <V> Map<Cid, V> recent() {
-        return new LinkedHashMap<>() {
-            private static final long serialVersionUID = 1L;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Cid, V> eldest) {
-                return size() > MAX_REMEMBERED;
-            }
-        };
-    }
-
-    @Override
-    public void pinned(Pin pin) {
-        // Only removals matter.
-    }
-
-    @Override
-    public void unpinned(Pin pin) {
-        boolean claimed = claims.claim(pin.cid()).isPresent();
-        if (claimed || isMarked(pin)) {
-            removed.put(pin.cid(), pin);
-        }
-        if (claimed) {
-            onLoss.run();
-        }
-    }
-
-    private static boolean isMarked(Pin pin) {
-        return pin.options().metadata().containsKey(PinClaims.MARKER);
-    }
-
-    private static boolean isRequested(Pin pin) {
-        return pin.options().metadata().containsKey(RequestedPins.METADATA_KEY);
-    }
-
-    /** Whether a pin may go at any time: it has expired, or only the requests of users hold it. */
-    private boolean isTransient(Pin pin) {
-        return pin.isExpired(executors.clock().instant())
-                || (isRequested(pin) && !pin.options().metadata().containsKey(RequestedPins.OPERATOR_KEY));
+        owners = parts.of(PinOwners.class);
     }
 
     /** Whether the CID is in the pin set. */
@@ -120,106 +58,64 @@ public final class VersionPins implements PinsetListener {
     }
 
     /**
-     * Returns the pin of a claimed CID, after making it or strengthening it as the policy requires. A new pin prefers the holders of
-     * the live version, which lack only the blocks that have changed.
+     * Returns the pin of an attempt, after claiming it if necessary. A new pin prefers the holders of the live version, which lack only the
+     * blocks that have changed.
      *
      * @param holders peers that have the content already, and come first
      */
-    public Pin ensure(VersionHistory history, Cid cid, VersionPolicy policy, List<PeerId> holders) {
+    public Pin ensure(VersionHistory history, PublishAttempt attempt, List<PeerId> holders) {
         Pinset pins = pinset.get();
+        Cid cid = attempt.cid();
+        boolean settled = owners.get().review(cid);
         Pin existing = pins.get(cid).orElse(null);
         if (existing != null && existing.type() != PinType.DATA) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     cid + " is sharded content, which a name cannot keep; add it without --shard");
         }
-        if (existing == null || isTransient(existing)) {
-            Pin earlier = existing != null ? existing : removed.get(cid);
-            List<PeerId> preferred = Stream.of(
-                            holders,
-                            earlier == null ? List.<PeerId>of() : earlier.allocations(),
-                            history.live()
-                                    .flatMap(live -> pins.get(live.cid()))
-                                    .map(Pin::allocations)
-                                    .orElse(List.of()))
-                    .flatMap(List::stream)
-                    .distinct()
-                    .toList();
-            return pin(
-                    cid,
-                    PinOptions.builder()
-                            .name(history.name())
-                            .metadata(Map.of(PinClaims.MARKER, "name"))
-                            .replication(policy.replicationMin(), policy.replicationMax())
-                            .userAllocations(preferred));
+        if (existing != null && settled) {
+            return existing;
         }
-        PinOptions options = existing.options();
-        int min = policy.replicationMin();
-        if (!existing.isEverywhere() && (min < 0 || min > options.replicationMin())) {
-            int max = min < 0 ? min : Math.max(min, Math.max(policy.replicationMax(), options.replicationMax()));
-            return pin(cid, options.toBuilder().replication(min, max));
-        }
-        return existing.maxDepth() < 0 ? existing : pin(cid, options.toBuilder());
+        List<PeerId> earlier = history.live()
+                .flatMap(live -> pins.get(live.cid()))
+                .map(Pin::allocations)
+                .orElse(List.of());
+        return claim(
+                VersionIndex.attemptId(history.name(), attempt.id()),
+                cid,
+                Stream.concat(holders.stream(), earlier.stream()).distinct().toList());
     }
 
-    private Pin pin(Cid cid, PinOptions.Builder options) {
-        Pin wanted = Pin.of(cid, options.mode(PinMode.RECURSIVE).pinUpdate(null).build());
-        Pin pin = Waits.await(pinset.get().pin(wanted), TIMEOUT, "pinning " + cid);
-        removed.remove(cid);
-        return pin;
-    }
-
-    /** Pins the kept versions again whose pins were removed or have expired; false if a missing one may still arrive. */
-    public boolean restore(VersionHistory history) {
-        boolean complete = true;
-        for (Cid cid : history.kept()) {
-            Pin pin = pinset.get().get(cid).orElse(null);
-            if (pin == null && !removed.containsKey(cid) && !isOverdue(cid)) {
-                complete = false;
-                continue;
-            }
-            if (pin == null || isTransient(pin)) {
-                ensure(history, cid, history.policy().orElseThrow(), List.of());
-                LOG.warn(
-                        "{} was unpinned or has expired, but is a version of {}; it is pinned again",
-                        cid,
-                        history.name());
-            }
-            missingSinceNanos.remove(cid);
-        }
-        return complete;
-    }
-
-    private boolean isOverdue(Cid cid) {
-        long now = executors.nanoTime();
-        return now - missingSinceNanos.computeIfAbsent(cid, absent -> now) >= ARRIVAL_TIME.toNanos();
-    }
-
-    /** Unpins the former versions and failed attempts of a name that nothing else needs. */
-    public void release(VersionHistory history) {
-        Set<Cid> cids = new HashSet<>();
-        history.allVersions().forEach(version -> cids.add(version.cid()));
-        history.attempts().forEach(attempt -> cids.add(attempt.cid()));
-        for (Cid cid : cids) {
-            if (claims.claim(cid).isEmpty()) {
-                pinset.get().get(cid).filter(VersionPins::isMarked).ifPresent(pin -> release(history.name(), pin));
-            }
+    /** Hands a pin over from an attempt to its version. */
+    public void switched(String name, NameVersion version) {
+        try {
+            claim(VersionIndex.versionId(name, version.id()), version.cid(), List.of());
+        } catch (ClusterException e) {
+            LOG.warn("the pin {} is adjusted to the new version of {} later: {}", version.cid(), name, e.getMessage());
         }
     }
 
-    /** An unpin would end the requests of users, so a pin that has some is left to them. */
-    private void release(String name, Pin pin) {
-        if (!isRequested(pin)) {
-            Waits.await(requested.get().remove(pin.cid()), TIMEOUT, "unpinning " + pin.cid());
-            LOG.info("unpinned {}: {} no longer needs it", pin.cid(), name);
-            return;
-        }
-        Map<String, String> metadata = new TreeMap<>(pin.options().metadata());
-        if (metadata.remove(RequestedPins.OPERATOR_KEY) != null) {
-            metadata.remove(PinClaims.MARKER);
-            Pin users = pin.withAllocations(List.of())
-                    .withOptions(pin.options().toBuilder().metadata(metadata).build());
-            Waits.await(requested.get().write(users), TIMEOUT, "releasing " + pin.cid());
-        }
+    private Pin claim(OwnerId owner, Cid cid, List<PeerId> preferred) {
+        Pin content =
+                Pin.of(cid, PinOptions.builder().userAllocations(preferred).build());
+        return Waits.await(
+                owners.get().claim(new PinOwners.Claim(owner, content, List.of(), List.of())),
+                TIMEOUT,
+                "pinning " + cid);
+    }
+
+    /** Has the pins of all versions and attempts of a name adjusted, and returns the CIDs for which that is still to be done. */
+    public List<Cid> review(VersionHistory history) {
+        return Stream.concat(
+                        history.allVersions().stream().map(NameVersion::cid),
+                        history.attempts().stream().map(PublishAttempt::cid))
+                .distinct()
+                .filter(cid -> !owners.get().review(cid))
+                .toList();
+    }
+
+    /** See {@link PinOwners#agreedTime}. */
+    public Optional<Instant> agreedTime() {
+        return owners.get().agreedTime();
     }
 }

@@ -38,7 +38,7 @@ import org.pinion.spi.flow.Cursor;
 public final class Publication implements Cursor<Publication.Progress> {
     private static final Duration FIRST_POLL = Duration.ofMillis(20);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
-    private static final String INTERRUPTED = "the client or the peer stopped";
+    private static final String INTERRUPTED = PublishAttempt.INTERRUPTED;
 
     private final NamePublisher publisher;
     private final VersionPins pins;
@@ -108,7 +108,9 @@ public final class Publication implements Cursor<Publication.Progress> {
         }
         // A write that times out may still take effect, so the lease has to keep the pin until it expires.
         ended = true;
-        return new Progress(copies, Optional.of(publisher.switchTo(request.name, quota.attempt(), request.origin)));
+        NameVersion version = publisher.switchTo(request.name, quota.attempt(), request.origin);
+        pins.switched(request.name, version);
+        return new Progress(copies, Optional.of(version));
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */
@@ -119,8 +121,8 @@ public final class Publication implements Cursor<Publication.Progress> {
             if (reported) {
                 pause(Math.min(REPORT_INTERVAL.toNanos(), FIRST_POLL.toNanos() + (checkedNanos - startedNanos) / 10));
             }
-            ReplicationCheck.Copies copies = replication.of(
-                    pins.ensure(publisher.history(request.name), attempt.cid(), attempt.policy(), request.holders));
+            ReplicationCheck.Copies copies =
+                    replication.of(pins.ensure(publisher.history(request.name), attempt, request.holders));
             ready = quota.allowsSwitch(copies.areEnough());
             checkedNanos = executors.nanoTime();
             reported = true;

@@ -37,11 +37,11 @@ final class QuotaCheck {
     private final NamePublisher publisher;
     private final Executors executors;
     private final String name;
-    private final long sizeValidFromNanos;
+
     private PublishAttempt attempt;
     private String obstacle = UNKNOWN_SIZE;
 
-    /** Call it before the content is pinned. Throws {@link QuotaExceededException} if not even one byte is free. */
+    /**  Throws {@link QuotaExceededException} if not even one byte is free. */
     QuotaCheck(VersionQuota quota, NamePublisher publisher, Executors executors, String name, PublishAttempt attempt) {
         this.quota = quota;
         this.publisher = publisher;
@@ -49,8 +49,6 @@ final class QuotaCheck {
         this.name = name;
         this.attempt = attempt;
         quota.budgetFor(publisher.history(name), attempt).ifPresent(budget -> budget.check(1));
-        sizeValidFromNanos =
-                executors.nanoTime() + quota.sizeDelay(attempt.cid()).toNanos();
     }
 
     /**
@@ -67,7 +65,7 @@ final class QuotaCheck {
         }
         OptionalLong size = quota.size(attempt.cid());
         budget.check(size.orElseGet(() -> quota.fetchedBytes(attempt.cid())));
-        if (!hasEnoughCopies || size.isEmpty() || executors.nanoTime() - sizeValidFromNanos < 0) {
+        if (!hasEnoughCopies || size.isEmpty()) {
             reserve(0);
             return false;
         }

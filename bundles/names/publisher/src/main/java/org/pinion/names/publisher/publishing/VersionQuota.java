@@ -13,30 +13,28 @@
  */
 package org.pinion.names.publisher.publishing;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.capacity.PinSizes;
-import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /** Tells how much of their owners' quotas on bytes new versions may use, and how much they need. Any thread; may block on the disk. */
 public final class VersionQuota {
-    /** A direct pin that has become recursive keeps the size of its one block for less than this time. */
-    private static final Duration SIZE_DELAY = Duration.ofSeconds(5);
 
     private final Part<ByteQuotas> quotas;
     private final Part<PinSizes> sizes;
-    private final Part<Pinset> pinset;
+
     private final Part<IpfsConnector> ipfs;
 
     /**
@@ -67,7 +65,7 @@ public final class VersionQuota {
     public VersionQuota(Parts parts) {
         quotas = parts.of(ByteQuotas.class);
         sizes = parts.of(PinSizes.class);
-        pinset = parts.of(Pinset.class);
+
         ipfs = parts.of(IpfsConnector.class);
     }
 
@@ -95,16 +93,11 @@ public final class VersionQuota {
 
     /** The size of content, if a holder has reported it to this peer. */
     OptionalLong size(Cid cid) {
-        return sizes.get().size(cid);
+        return sizes.get().sizeAtDepth(Pin.of(cid, PinOptions.NONE));
     }
 
     /** What this peer has fetched of content that is not complete. */
     long fetchedBytes(Cid cid) {
         return ipfs.now() instanceof PinMeter meter ? meter.fetchedBytes().getOrDefault(cid, 0L) : 0;
-    }
-
-    /** For how long {@link #size} may be too small once the content is pinned recursively. Ask before pinning it. */
-    Duration sizeDelay(Cid cid) {
-        return pinset.get().get(cid).filter(pin -> pin.maxDepth() == 0).isPresent() ? SIZE_DELAY : Duration.ZERO;
     }
 }

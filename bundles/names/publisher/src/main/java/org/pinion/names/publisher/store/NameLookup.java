@@ -13,8 +13,6 @@
  */
 package org.pinion.names.publisher.store;
 
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -28,44 +26,25 @@ import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.names.VersionOwners;
+import org.pinion.spi.owner.PinOwner;
 
 /** Answers other bundles from memory: what a name points to, which pins the names need, and whose they are. Thread-safe; never blocks. */
 public final class NameLookup implements ClusterNames, LocalNames, PinClaims, VersionOwners {
-    private final InstantSource clock;
-    private volatile Tables tables = new Tables(Map.of(), Map.of(), Map.of(), Map.of());
+
+    private volatile Tables tables = new Tables(Map.of(), Map.of(), new VersionIndex(List.of()), Map.of());
 
     private record Tables(
             Map<String, Target> targets,
             Map<PeerId, IpnsRecord> records,
-            Map<Cid, Claim> claims,
+            VersionIndex versions,
             Map<String, List<Cid>> owned) {}
 
-    private record Claim(String name, boolean isFollow, Instant until) {
-        Claim longer(Claim other) {
-            return until.isBefore(other.until) ? other : this;
-        }
-
-        String describe() {
-            if (isFollow) {
-                return "a version of the followed name " + name + "; \"pin unfollow " + name + "\" releases it";
-            }
-            return until.equals(Instant.MAX)
-                    ? "a kept version of the name " + name
-                            + "; it is released by newer versions, by \"publish --keep 1\"," + " or by \"name rm "
-                            + name + "\""
-                    : "being published as " + name + "; it is released if that fails or is interrupted";
-        }
-    }
-
     /** Knows no names until the first {@link #update}. */
-    public NameLookup(InstantSource clock) {
-        this.clock = clock;
-    }
+    public NameLookup() {}
 
     /** Replaces what it knows. */
     public void update(Collection<VersionHistory> histories) {
-        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new HashMap<>(), owned(histories));
-        Instant now = clock.instant();
+        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new VersionIndex(histories), owned(histories));
         for (VersionHistory history : histories) {
             next.records.putAll(history.records());
             if (!history.keys().isEmpty()) {
@@ -74,15 +53,6 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims, Ve
                         .ifPresent(live -> next.targets.put(
                                 history.name(),
                                 new Target(ipnsName, live.path(), live.policy().ttl())));
-            }
-            for (Cid cid : history.kept()) {
-                next.claims.merge(cid, new Claim(history.name(), history.isFollow(), Instant.MAX), Claim::longer);
-            }
-            for (PublishAttempt attempt : history.running(now)) {
-                next.claims.merge(
-                        attempt.cid(),
-                        new Claim(history.name(), history.isFollow(), attempt.leaseEnd()),
-                        Claim::longer);
             }
         }
         tables = next;
@@ -111,10 +81,12 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims, Ve
         return Optional.ofNullable(tables.records.get(name));
     }
 
+    public VersionIndex versions() {
+        return tables.versions;
+    }
+
     @Override
     public Optional<String> claim(Cid cid) {
-        return Optional.ofNullable(tables.claims.get(cid))
-                .filter(claim -> clock.instant().isBefore(claim.until))
-                .map(Claim::describe);
+        return versions().owners(cid).stream().map(PinOwner::protection).findFirst();
     }
 }

@@ -44,6 +44,9 @@ public record PublishAttempt(
     /** The deadline of an attempt that runs until another one supersedes it. */
     public static final Instant NO_DEADLINE = Instant.parse("9999-01-01T00:00:00Z");
 
+    /** The failure of an attempt that nobody has finished. */
+    public static final String INTERRUPTED = "the client or the peer stopped";
+
     /** Other peers honor the lease this much longer, because their clocks may be ahead. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 

@@ -184,6 +184,11 @@ public final class VersionHistory {
                 .toList();
     }
 
+    /** The attempts whose end is not recorded, whatever their deadline. */
+    public List<PublishAttempt> unfinished() {
+        return running(Instant.MIN);
+    }
+
     /** Whether the attempt has become a version. */
     public boolean hasSucceeded(PublishAttempt attempt) {
         return allVersions.stream().anyMatch(version -> version.id().equals(attempt.id()));
@@ -204,7 +209,8 @@ public final class VersionHistory {
         return failure;
     }
 
-    boolean isEmpty() {
+    /** Whether the name has no record. */
+    public boolean isEmpty() {
         return head == null && allVersions.isEmpty() && attempts.isEmpty() && keys.isEmpty() && failure.isEmpty();
     }
 

@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.RequestedPins;
+import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * The queued pins of one user, or those without requests. They wait in five queues, in this order: content that the IPFS node
@@ -53,7 +53,7 @@ final class OwnerQueues {
     }
 
     static String ownerOf(Pin pin) {
-        return pin.options().metadata().getOrDefault(RequestedPins.QUEUE_KEY, OPERATOR);
+        return OwnerMarks.queueOf(pin);
     }
 
     OperationQueue queue(boolean priority, boolean isNew) {

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.access.requests;
+package org.pinion.spi.owner;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -24,30 +24,32 @@ import org.pinion.spi.PinOptions;
  * @param max the most copies; -1 for every peer
  * @param end null for never
  */
-record Terms(int min, int max, @Nullable Instant end) {
-    static Terms of(PinOptions options) {
+public record PinTerms(int min, int max, @Nullable Instant end) {
+    /** The terms in a pin's options. */
+    public static PinTerms of(PinOptions options) {
         Instant end = options.expireAt();
-        return new Terms(
+        return new PinTerms(
                 options.replicationMin(),
                 options.replicationMax(),
                 end == null || end.getEpochSecond() <= 0 ? null : end);
     }
 
     /** The terms that satisfy both. */
-    Terms strongest(Terms other) {
+    public PinTerms strongest(PinTerms other) {
         Instant otherEnd = other.end;
         Instant later = end == null || otherEnd == null ? null : end.isAfter(otherEnd) ? end : otherEnd;
         return min < 0 || other.min < 0
-                ? new Terms(-1, -1, later)
-                : new Terms(Math.max(min, other.min), Math.max(max, other.max), later);
+                ? new PinTerms(-1, -1, later)
+                : new PinTerms(Math.max(min, other.min), Math.max(max, other.max), later);
     }
 
     /** These terms with the replication of others. */
-    Terms replicatedAs(Terms other) {
-        return new Terms(other.min, other.max, end);
+    public PinTerms replicatedAs(PinTerms other) {
+        return new PinTerms(other.min, other.max, end);
     }
 
-    PinOptions.Builder applyTo(PinOptions options) {
+    /** The options with these terms. */
+    public PinOptions.Builder applyTo(PinOptions options) {
         return options.toBuilder().replication(min, max).expireAt(end);
     }
 }

@@ -1,0 +1,64 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Metric;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.monitor.PeerClocks;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.query.PeerNames;
+
+/** The time for irreversible actions, which one wrong clock cannot advance. Any thread that may block on the disk. */
+public final class AgreedClock {
+    private final Executors executors;
+    private final ClusterBoundary boundary;
+    private final Part<PeerClocks> clocks;
+    private final Part<PeerNames> names;
+
+    public AgreedClock(LocalPeer peer) {
+        executors = peer.executors();
+        boundary = new ClusterBoundary(peer);
+        clocks = peer.part(PeerClocks.class);
+        names = peer.part(PeerNames.class);
+    }
+
+    /** This peer's time, or the median of the members that it hears if that is earlier. Empty if there are others and it hears none. */
+    public Optional<Instant> now() {
+        // Read first: if the clock is set after this, the offsets are discarded.
+        Instant now = executors.clock().instant();
+        PeerClocks measured = clocks.now();
+        List<Metric> pings = boundary.otherLiveMembers();
+        List<Duration> offsets = new ArrayList<>(List.of(Duration.ZERO));
+        pings.forEach(ping ->
+                (measured == null ? Optional.of(Duration.ZERO) : measured.offset(ping.peer())).ifPresent(offsets::add));
+        if (offsets.size() == 1 && !(pings.isEmpty() && otherWriters().isEmpty())) {
+            return Optional.empty();
+        }
+        offsets.sort(null);
+        Duration median = offsets.get((offsets.size() - 1) / 2);
+        return Optional.of(median.isNegative() ? now.plus(median) : now);
+    }
+
+    /** The peers of which this one expects to hear. */
+    public List<PeerId> otherWriters() {
+        return names.now() instanceof MemberNames members ? members.otherWriters() : List.of();
+    }
+}

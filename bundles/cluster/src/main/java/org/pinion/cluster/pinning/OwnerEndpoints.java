@@ -1,0 +1,148 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.BlockingWaits;
+import org.pinion.cluster.owners.Ownership;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinTerms;
+
+/** The routes and commands for the owners of a pin. */
+final class OwnerEndpoints implements EndpointProvider {
+    private static final String TAG = "owners";
+
+    private final PinsetService pinset;
+    private final PinWriter pins;
+
+    OwnerEndpoints(PinsetService pinset, PinWriter pins) {
+        this.pinset = pinset;
+        this.pins = pins;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        Parameter cid = Parameter.path("cid", "The CID of a pin");
+        ApiSchema factor = ApiSchema.INTEGER.describedAs("-1 is every peer, and 0 the cluster's default");
+        ApiSchema owner = ApiSchema.OBJECT
+                .field(
+                        "kind",
+                        ApiSchema.STRING.describedAs(
+                                "operator, request, name, follow, root, or a kind that a bundle has added"))
+                .field("id", ApiSchema.STRING)
+                .field("owner", ApiSchema.STRING.describedAs("The user, name or root"))
+                .field(
+                        "known",
+                        ApiSchema.BOOLEAN.describedAs(
+                                "False if this peer has no record of it; the terms are then those of the pin"))
+                .field("replication_factor_min", factor)
+                .field("replication_factor_max", factor)
+                .field("mode", ApiSchema.choice("recursive", "direct"))
+                .optionalField("expire_at", ApiSchema.TIME)
+                .field("name", ApiSchema.STRING)
+                .field("metadata", ApiSchema.mapOf(ApiSchema.STRING))
+                .named("PinOwner");
+        return List.of(
+                Endpoint.get("PinOwners", "/owners/{cid}", "Lists who wants a pin, and on which terms")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .parameters(cid)
+                        .response(Payload.lines(owner))
+                        .command(EndpointCommand.of("pin owners", "cid")
+                                .column("KIND", "kind")
+                                .column("OWNER", "owner")
+                                .column("MIN", "replication_factor_min")
+                                .column("MAX", "replication_factor_max")
+                                .column("MODE", "mode")
+                                .column("EXPIRES", "expire_at")
+                                .column("NAME", "name"))
+                        .json(call -> list(cid(call))),
+                Endpoint.post(
+                                "AdoptPin",
+                                "/owners/{cid}/adopt",
+                                "Puts the operator in the place of a pin's owners whose records or bundle are lost")
+                        .tag(TAG)
+                        .parameters(cid)
+                        .response(Payload.json(ApiSchema.OBJECT.field("message", ApiSchema.STRING)))
+                        .command(EndpointCommand.of("pin adopt", "cid").shownAs("{message}"))
+                        .json(call -> Map.of(
+                                "message",
+                                "the operator now owns "
+                                        + BlockingWaits.awaitWrite(pinset.adopt(cid(call)))
+                                                .cid() + " in place of its unknown owners")));
+    }
+
+    private static Cid cid(EndpointCall call) {
+        return PinParameters.cid(call.text("cid"), "parameter cid invalid: ");
+    }
+
+    private List<Map<String, Object>> list(Cid cid) {
+        Ownership ownership = pins.read(cid);
+        Pin stored = ownership.stored();
+        if (stored == null && ownership.isEmpty()) {
+            throw PinRules.notPinned();
+        }
+        if (stored != null && ShardedPins.isPart(stored)) {
+            return pinset.shards().roots(stored).stream()
+                    .map(root -> line(
+                            new OwnerId("root", root.cid().toString()),
+                            root.cid().toString(),
+                            OwnerMarks.strip(root).options()))
+                    .toList();
+        }
+        List<Map<String, Object>> lines = new ArrayList<>();
+        Optional.ofNullable(ownership.operators())
+                .ifPresent(own -> lines.add(line(new OwnerId("operator", ""), "", own.options())));
+        ownership.owners().forEach(owner -> lines.add(line(owner.id(), owner.label(), owner.terms())));
+        ownership
+                .unknown()
+                .forEach((id, standIn) ->
+                        lines.add(line(id, null, OwnerMarks.strip(standIn).options())));
+        return lines;
+    }
+
+    private static Map<String, Object> line(OwnerId id, @Nullable String label, PinOptions terms) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("kind", id.kind());
+        line.put("id", id.id());
+        line.put("owner", label == null ? "(no record)" : label);
+        line.put("known", label != null);
+        line.put("replication_factor_min", terms.replicationMin());
+        line.put("replication_factor_max", terms.replicationMax());
+        line.put("mode", terms.mode() == PinMode.DIRECT ? "direct" : "recursive");
+        Optional.ofNullable(PinTerms.of(terms).end()).ifPresent(end -> line.put("expire_at", end.toString()));
+        line.put("name", terms.name());
+        line.put("metadata", terms.metadata());
+        return line;
+    }
+}

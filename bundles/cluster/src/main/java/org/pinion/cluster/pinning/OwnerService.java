@@ -1,0 +1,178 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.owners.Ownership;
+import org.pinion.cluster.owners.PinDerivation;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinOwner;
+import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.part.Part;
+
+/** Implements {@link PinOwners}. */
+final class OwnerService implements PinOwners {
+    private final Executors executors;
+    private final Part<PinSizes> sizes;
+    private final Part<ClusterConfig> config;
+    private final PinWriter pins;
+    private final ShardedPins shards;
+    private final OwnerReconciler reconciler;
+    private final OwnerUpkeep upkeep;
+
+    OwnerService(LocalPeer peer, PinWriter pins, ShardedPins shards, OwnerReconciler reconciler, OwnerUpkeep upkeep) {
+        executors = peer.executors();
+        sizes = peer.part(PinSizes.class);
+        config = peer.part(ClusterConfig.class);
+        this.pins = pins;
+        this.shards = shards;
+        this.reconciler = reconciler;
+        this.upkeep = upkeep;
+    }
+
+    @Override
+    public CompletionStage<Pin> claim(PinOwners.Claim claim) {
+        upkeep.start();
+        Pin content = claim.content();
+        return pins.change(content.cid(), read -> {
+            Ownership ownership = read.without(claim.replaced()::contains);
+            pins.sources().require(claim.owner().kind(), content.cid());
+            PinOwner owner = ownership
+                    .find(claim.owner())
+                    .orElseThrow(() -> new ClusterException(
+                            ErrorCode.UNAVAILABLE,
+                            content.cid() + " was unpinned while it was being pinned; try again"));
+            Pin stored = ownership.stored();
+            if (stored != null) {
+                return join(ownership, stored, content);
+            }
+            pins.refuseIfBlocked(ownership);
+            Pin pin = PinWriter.placedLike(
+                    pins.derive(
+                            ownership, content.withTimestamp(executors.clock().instant())),
+                    content);
+            Supplier<CompletionStage<Pin>> put =
+                    () -> pins.put(ownership, pin, PinWrite.Intent.OWNER, PinWriter.Placing.ALLOCATE);
+            return claim.parts().isEmpty()
+                    ? put.get()
+                    : putParts(claim.parts(), owner).thenCompose(last -> pins.onWorker(put));
+        });
+    }
+
+    /** No owner moves the copies of others. But the blocks of an add need a holder if there is no complete copy yet. */
+    private CompletionStage<Pin> join(Ownership ownership, Pin stored, Pin content) {
+        if (ShardedPins.isPart(stored)) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, stored.cid() + " is a part of sharded content; pin the content's root");
+        }
+        Pin derived = pins.derive(ownership, stored);
+        PinSizes known = sizes.now();
+        List<PeerId> holders = Stream.concat(stored.allocations().stream(), content.allocations().stream())
+                .distinct()
+                .toList();
+        boolean needsHolders = !content.allocations().isEmpty()
+                && derived.type() == PinType.DATA
+                && !derived.isEverywhere()
+                && holders.size() >= derived.options().replicationMin()
+                && !PinDerivation.hasRules(derived.options())
+                && (known == null || known.sizeAtDepth(derived).isEmpty());
+        Pin pin = needsHolders ? derived.withAllocations(holders) : derived;
+        return shards.afterRenewing(pin, () -> pins.put(ownership, pin, PinWrite.Intent.OWNER, PinWriter.Placing.KEEP));
+    }
+
+    private CompletionStage<?> putParts(List<Pin> parts, PinOwner owner) {
+        CompletionStage<?> written = CompletableFuture.completedFuture(true);
+        for (Pin part : parts) {
+            written = written.thenCompose(earlier -> pins.onWorker(() -> putPart(part, owner)));
+        }
+        return written;
+    }
+
+    /** Parts may belong to the content of several owners, so they have no name or expiry, and go with their last root. */
+    private CompletionStage<Pin> putPart(Pin part, PinOwner owner) {
+        return pins.change(part.cid(), ownership -> {
+            Pin stored = ownership.stored();
+            Instant now = executors.clock().instant();
+            if (stored == null) {
+                Pin bare = part.withOptions(part.options().toBuilder()
+                        .name("")
+                        .expireAt(null)
+                        .metadata(Map.of())
+                        .build());
+                return pins.put(
+                        ownership,
+                        PinRules.prepare(
+                                OwnerMarks.inQueue(bare, OwnerMarks.queueOf(owner)),
+                                null,
+                                config.get().settings(),
+                                now),
+                        PinWrite.Intent.OPERATOR,
+                        PinWriter.Placing.ALLOCATE);
+            }
+            if (stored.type() != part.type()) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST, "the content cannot be sharded in this way; choose another shard-size");
+            }
+            // The new time keeps it from going with the other content before this root is written.
+            return pins.put(
+                    ownership,
+                    ShardedPins.withoutExpiry(stored).withTimestamp(now),
+                    PinWrite.Intent.OPERATOR,
+                    PinWriter.Placing.AS_GIVEN);
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> reconcile(Cid cid) {
+        return reconciler.adjust(cid).thenAccept(done -> {});
+    }
+
+    @Override
+    public boolean changed(Cid cid) {
+        return upkeep.changed(cid);
+    }
+
+    @Override
+    public boolean review(Cid cid) {
+        upkeep.start();
+        boolean settled = reconciler.isSettled(pins.read(cid));
+        if (!settled) {
+            upkeep.changed(cid);
+        }
+        return settled;
+    }
+
+    @Override
+    public Optional<Instant> agreedTime() {
+        return reconciler.agreedTime();
+    }
+}

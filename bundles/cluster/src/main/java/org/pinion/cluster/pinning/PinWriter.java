@@ -1,0 +1,256 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.pinning;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.NonBlockingCalls;
+import org.pinion.cluster.common.PinsetWriter;
+import org.pinion.cluster.common.WriteConflictException;
+import org.pinion.cluster.owners.OwnerSources;
+import org.pinion.cluster.owners.Ownership;
+import org.pinion.cluster.owners.PinDerivation;
+import org.pinion.cluster.placement.PinAllocator;
+import org.pinion.cluster.placement.PinMover;
+import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.denylist.Denylist;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinTerms;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
+
+/**
+ * The one write path of the pin set: reads the owners of a CID, lets a caller change them, and writes the derived pin on condition that
+ * nothing has changed meanwhile. Changes of one CID on this peer take turns. Any thread but event loops.
+ */
+public final class PinWriter {
+    private static final Duration MAX_CONTENTION = Duration.ofSeconds(30);
+
+    private final Executors executors;
+    private final Workers workers;
+    private final Part<ClusterConfig> config;
+    private final Part<Denylist> denylist;
+    private final NonBlockingCalls calls;
+    private final PinsetWriter writer;
+    private final PinAllocator allocator;
+    private final PinMover mover;
+    private final OwnerSources sources;
+
+    /** The end of the last change of each CID that has some under way. */
+    private final Map<Cid, CompletableFuture<Boolean>> turns = new ConcurrentHashMap<>();
+
+    /** How a pin gets its holders. */
+    public enum Placing {
+        /** It has valid allocations, or is allocated now. */
+        ALLOCATE,
+        /** As {@link #ALLOCATE}, but it keeps its holders if its replication and rules stay, even while they are unreachable. */
+        KEEP,
+        /** As {@link #KEEP}, but it also keeps them if there are too few peers, so that its other terms take effect. */
+        BEST_EFFORT,
+        /** It is allocated, starting from the allocations that it brings, and keeps those if there are too few peers. */
+        RESTORE,
+        /** It is written as it is. */
+        AS_GIVEN
+    }
+
+    PinWriter(LocalPeer peer, PinsetWriter writer, PlacementModule placement, OwnerSources sources) {
+        executors = peer.executors();
+        workers = peer.workers();
+        config = peer.part(ClusterConfig.class);
+        denylist = peer.part(Denylist.class);
+        calls = new NonBlockingCalls(
+                peer,
+                config,
+                peer.part(PinState.class),
+                peer.part(Consensus.class),
+                peer.part(Monitor.class),
+                peer.part(Allocator.class));
+        this.writer = writer;
+        allocator = placement.allocator();
+        mover = placement.mover();
+        this.sources = sources;
+    }
+
+    public OwnerSources sources() {
+        return sources;
+    }
+
+    NonBlockingCalls calls() {
+        return calls;
+    }
+
+    public Ownership read(Cid cid) {
+        return sources.read(writer.read(cid));
+    }
+
+    /** Whether a change of the CID is under way on this peer. Never blocks. */
+    boolean isChanging(Cid cid) {
+        return turns.containsKey(cid);
+    }
+
+    /** Runs a change that ends in {@link #put} or {@link #remove}, and runs it again after a conflict. */
+    public <T> CompletionStage<T> change(Cid cid, Function<Ownership, CompletionStage<T>> change) {
+        long deadlineNanos = executors.nanoTime() + MAX_CONTENTION.toNanos();
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        CompletableFuture<Boolean> earlier = turns.put(cid, turn);
+        CompletionStage<T> done = earlier == null
+                ? attempt(cid, change, deadlineNanos)
+                : earlier.thenCompose(over -> onWorker(() -> attempt(cid, change, deadlineNanos)));
+        // The caller gets a copy, because cancelling this stage would skip its action.
+        return done.whenComplete((result, failure) -> {
+                    turns.remove(cid, turn);
+                    turn.complete(true);
+                })
+                .toCompletableFuture()
+                .copy();
+    }
+
+    private <T> CompletionStage<T> attempt(
+            Cid cid, Function<Ownership, CompletionStage<T>> change, long deadlineNanos) {
+        return calls.<T>callWithRetry(PinAllocator::isWaitingForMetrics, () -> {
+                    PinRules.checkWritable(config.get().settings());
+                    return change.apply(read(cid));
+                })
+                .exceptionallyCompose(
+                        failure -> WriteConflictException.caused(failure) && executors.nanoTime() - deadlineNanos < 0
+                                ? onWorker(() -> attempt(cid, change, deadlineNanos))
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Continues where blocking is allowed, which it is not in the completion of a write. */
+    <T> CompletionStage<T> onWorker(Supplier<CompletionStage<T>> next) {
+        return workers.<CompletionStage<T>>call("too many concurrent changes of pins", next::get)
+                .thenCompose(stage -> stage);
+    }
+
+    /** See {@link PinDerivation#derive}. */
+    public Pin derive(Ownership ownership, Pin shape) {
+        ClusterSettings settings = config.get().settings();
+        Pin pin = PinDerivation.derive(
+                ownership, shape, new PinTerms(settings.replicationMin(), settings.replicationMax(), null));
+        // Holders report their copies by creation time, and the copy of a direct pin must not count for a recursive
+        // one.
+        return ownership.isShared() && shape.maxDepth() == 0 && pin.maxDepth() != 0
+                ? pin.withTimestamp(executors.clock().instant())
+                : pin;
+    }
+
+    /** A pin that exists can still be changed, for example to let it expire. */
+    void refuseIfBlocked(Ownership ownership) {
+        Denylist rules = ownership.stored() == null ? denylist.now() : null;
+        if (rules != null) {
+            rules.check(ownership.cid());
+        }
+    }
+
+    /** A derived pin with the allocations of one owner's pin if they suit the combined terms. Otherwise their peers are preferred. */
+    static Pin placedLike(Pin derived, Pin given) {
+        PinTerms terms = PinTerms.of(derived.options());
+        if (!given.allocations().isEmpty()
+                && !derived.isEverywhere()
+                && terms.replicatedAs(PinTerms.of(given.options())).equals(terms)) {
+            return derived.withAllocations(given.allocations());
+        }
+        return preferring(
+                derived, given.allocations().isEmpty() ? given.options().userAllocations() : given.allocations());
+    }
+
+    static Pin preferring(Pin pin, List<PeerId> peers) {
+        return peers.equals(pin.options().userAllocations())
+                ? pin
+                : pin.withOptions(
+                        pin.options().toBuilder().userAllocations(peers).build());
+    }
+
+    /** Writes a pin that was derived from these owners. */
+    public CompletionStage<Pin> put(Ownership ownership, Pin derived, PinWrite.Intent intent, Placing placing) {
+        PinAllocator.Allocated placed = place(
+                ownership,
+                placing == Placing.ALLOCATE || placing == Placing.KEEP ? allocator.validate(derived) : derived,
+                placing);
+        return mover.write(new PinWrite(ownership.versions(), placed.pin(), intent), placed.candidates()::contains);
+    }
+
+    private PinAllocator.Allocated place(Ownership ownership, Pin pin, Placing placing) {
+        Pin stored = placing == Placing.RESTORE ? pin : ownership.stored();
+        boolean keeps = placing == Placing.KEEP || placing == Placing.BEST_EFFORT;
+        if (keeps && stored != null && MergeRules.keepsPlacement(pin, pin, stored)) {
+            return unchanged(pin.withAllocations(stored.allocations()));
+        }
+        if (placing == Placing.AS_GIVEN
+                || pin.type() == PinType.META
+                || pin.isEverywhere()
+                || (placing != Placing.RESTORE && !pin.allocations().isEmpty())) {
+            return unchanged(pin);
+        }
+        try {
+            return allocate(
+                    pin, stored, keeps && stored != null && OwnerMarks.isMarked(stored) ? ownership.operators() : null);
+        } catch (ClusterException e) {
+            boolean lenient = placing == Placing.BEST_EFFORT || placing == Placing.RESTORE;
+            if (e.code() != ErrorCode.NOT_ENOUGH_PEERS || !lenient || stored == null || stored.isEverywhere()) {
+                throw e;
+            }
+            return unchanged(pin.withAllocations(stored.allocations()));
+        }
+    }
+
+    private static PinAllocator.Allocated unchanged(Pin pin) {
+        return new PinAllocator.Allocated(pin, Set.of());
+    }
+
+    /** When another owner's copies go, those that the operator had before stay. */
+    private PinAllocator.Allocated allocate(Pin pin, @Nullable Pin stored, @Nullable Pin operators) {
+        ClusterSettings settings = config.get().settings();
+        if (stored == null || operators == null) {
+            return allocator.allocate(pin, stored, Set.of(), settings);
+        }
+        List<PeerId> own = operators.allocations();
+        List<PeerId> ownFirst = stored.allocations().stream()
+                .sorted(Comparator.comparing(peer -> !own.contains(peer)))
+                .toList();
+        return allocator.allocate(preferring(pin, own), stored.withAllocations(ownFirst), Set.of(), settings);
+    }
+
+    /** Removes the stored pin, but neither its shards nor the records of its owners. */
+    CompletionStage<Pin> remove(Ownership ownership) {
+        return writer.write(
+                new PinWrite(ownership.versions(), Objects.requireNonNull(ownership.stored()), PinWrite.Intent.REMOVE));
+    }
+}

@@ -1,0 +1,60 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.owner;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+
+/** What an {@link OwnerSource} calls to get and release pins. Threads and errors are those of {@link org.pinion.spi.cluster.Pinset}. */
+@ProviderType
+public interface PinOwners {
+    /** Writes the pin for an owner whose record is durable. The write survives a concurrent removal. Completes with the shared pin. */
+    CompletionStage<Pin> claim(Claim claim);
+
+    /** Adjusts a pin to its owners now, and removes it if all have ended. */
+    CompletionStage<Void> reconcile(Cid cid);
+
+    /** Has a pin reviewed in a moment, because a record has changed. Never blocks; false if too many pins are waiting already. */
+    boolean changed(Cid cid);
+
+    /**
+     * Whether a pin agrees with its owners; if not, some peer adjusts it soon. A source calls this for all its CIDs after a start and now and
+     * then, and keeps the record of an end at least until it is true.
+     */
+    boolean review(Cid cid);
+
+    /** The time for irreversible decisions; empty while this peer cannot compare its clock with the others', or lacks their changes. */
+    Optional<Instant> agreedTime();
+
+    /**
+     * A new owner's request for its pin.
+     *
+     * @param owner the new owner
+     * @param content the CID and type, with the peers that have the blocks as allocations, or those to prefer as user allocations
+     * @param parts the shards and the cluster DAG of a sharded add
+     * @param replaced owners that their source ends as soon as the pin is written
+     */
+    record Claim(OwnerId owner, Pin content, List<Pin> parts, List<OwnerId> replaced) {
+        /** Copies the lists. */
+        public Claim {
+            parts = List.copyOf(parts);
+            replaced = List.copyOf(replaced);
+        }
+    }
+}
