@@ -97,8 +97,7 @@ final class OwnerUpkeep implements PinsetListener {
 
     @Override
     public void pinned(Pin pin) {
-        // This peer's own write agrees with the owners, and whatever is concurrent with it has a notification of its
-        // own.
+        // This peer's own write agrees with the owners, and a concurrent one is notified separately.
         if (!pins.isChanging(pin.cid()) && mayBeShared(pin)) {
             changed(pin.cid());
         }

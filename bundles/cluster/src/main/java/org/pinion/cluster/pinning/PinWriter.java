@@ -164,8 +164,7 @@ public final class PinWriter {
         ClusterSettings settings = config.get().settings();
         Pin pin = PinDerivation.derive(
                 ownership, shape, new PinTerms(settings.replicationMin(), settings.replicationMax(), null));
-        // Holders report their copies by creation time, and the copy of a direct pin must not count for a recursive
-        // one.
+        // Holders report copies by creation time, and a direct copy must not count for a recursive pin.
         return ownership.isShared() && shape.maxDepth() == 0 && pin.maxDepth() != 0
                 ? pin.withTimestamp(executors.clock().instant())
                 : pin;

@@ -208,8 +208,8 @@ public final class ShardedPins {
                 free.add(shard);
             }
         }
-        // The root goes first, because a new owner can still prevent that. After a crash, the recorded parts follow
-        // later.
+        // The root goes first, because a new owner can still prevent that.
+        // After a crash, the recorded parts follow later.
         retain(all.stream().filter(ShardedPins::isPart).map(Pin::cid).toList());
         BlockingWaits.awaitWrite(removeRoot.get());
         if (!kept.isEmpty()) {

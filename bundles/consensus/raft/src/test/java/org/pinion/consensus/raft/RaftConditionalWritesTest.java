@@ -58,9 +58,10 @@ class RaftConditionalWritesTest {
         }
         PinVersions read = peer.consensus().read(COUNTER);
         return write(peer, read, Intent.OWNER).thenCompose(accepted -> {
+            // The leader also rejects a write while an entry that it has applied still awaits its response.
             assertThat(count(peer.consensus().read(COUNTER)))
-                    .as("the next read sees the change")
-                    .isGreaterThan(count(read));
+                    .as("the next read sees an accepted change")
+                    .isGreaterThanOrEqualTo(count(read) + (accepted ? 1 : 0));
             return increment(peer, accepted ? times - 1 : times);
         });
     }

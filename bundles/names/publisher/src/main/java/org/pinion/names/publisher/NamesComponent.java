@@ -210,8 +210,8 @@ public final class NamesComponent {
         }
         if (!isLoaded) {
             isLoaded = true;
-            // The follows come first and go last: an unlisted version counts as ended, so its listed successor must be
-            // visible.
+            // The follows come first and go last: an unlisted version counts as ended,
+            // so its listed successor must be visible.
             register(OwnerSource.class, new VersionSource(VersionIndex.FOLLOW, store, lookup, executors::nanoTime));
             register(OwnerSource.class, new VersionSource(VersionIndex.NAME, store, lookup, executors::nanoTime));
             register(PinClaims.class, lookup);

@@ -254,8 +254,10 @@ public final class RepairController implements ReplicaController, AutoCloseable 
             // Without jitter, every poll could coincide with a holder's retry, which has the same interval.
             polledNanos = now + parts.executors.random().nextLong(1 + interval.toNanos() / 2);
             watch.deputy().ifPresent(deputy -> poll.request(List.of(deputy)));
-            poll.request(
-                    active.holders.stream().filter(cluster.online()::contains).toList());
+            poll.request(active.holders.stream()
+                    .filter(cluster.online()::contains)
+                    .sorted()
+                    .toList());
         }
         poll.advance(active.isIdle());
     }

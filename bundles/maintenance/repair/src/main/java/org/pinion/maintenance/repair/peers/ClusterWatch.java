@@ -14,6 +14,7 @@
 package org.pinion.maintenance.repair.peers;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +96,7 @@ public final class ClusterWatch {
                 filter(
                         online,
                         peer -> absences.containsKey(peer) && absence(peer).isFlapping()),
-                Map.copyOf(leaving),
+                Collections.unmodifiableMap(new TreeMap<>(leaving)),
                 writers,
                 missing,
                 voters.size() - missing.size(),

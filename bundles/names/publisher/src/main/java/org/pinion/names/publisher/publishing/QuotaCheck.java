@@ -41,7 +41,7 @@ final class QuotaCheck {
     private PublishAttempt attempt;
     private String obstacle = UNKNOWN_SIZE;
 
-    /**  Throws {@link QuotaExceededException} if not even one byte is free. */
+    /** Throws {@link QuotaExceededException} if not even one byte is free. */
     QuotaCheck(VersionQuota quota, NamePublisher publisher, Executors executors, String name, PublishAttempt attempt) {
         this.quota = quota;
         this.publisher = publisher;

@@ -32,7 +32,7 @@ class PinsetChangeQueueTest {
     private final List<String> seen = new ArrayList<>();
     private final PinsetChangeQueue intake = new PinsetChangeQueue(
             LoggerFactory.getLogger("test"),
-            executors.lane("test", 1),
+            executors.lane("test", 2),
             this::take,
             () -> seen.add("missed"),
             () -> false);
