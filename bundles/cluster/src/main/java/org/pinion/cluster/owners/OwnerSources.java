@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -88,21 +89,27 @@ public final class OwnerSources {
     Ownership read(PinVersions versions, List<Pin> listing, boolean restored) {
         Cid cid = versions.cid();
         List<OwnerSource> sources = all();
-        // Ends are read first, so that an owner that is being replaced is never seen as ended without its successor.
         Map<OwnerId, Pin> unknown = new LinkedHashMap<>();
         listing.forEach(pin -> OwnerMarks.of(pin).listed().forEach(id -> unknown.putIfAbsent(id, pin)));
-        unknown.keySet()
-                .removeIf(id -> !restored
-                        && sources.stream()
-                                .anyMatch(source -> source.kind().equals(id.kind()) && source.hasEnded(cid, id.id())));
-        List<PinOwner> owners =
-                sources.stream().flatMap(source -> source.owners(cid).stream()).toList();
+        List<PinOwner> owners = owners(sources, cid);
+        Set<OwnerId> present = owners.stream().map(PinOwner::id).collect(Collectors.toSet());
+        if (!restored && !present.containsAll(unknown.keySet())) {
+            unknown.keySet()
+                    .removeIf(id -> sources.stream()
+                            .anyMatch(source -> source.kind().equals(id.kind()) && source.hasEnded(cid, id.id())));
+            // Read again after the ends, so that a replaced owner is never seen as ended without its successor.
+            owners = owners(sources, cid);
+        }
         owners.forEach(owner -> unknown.remove(owner.id()));
         Pin operators = versions.all().stream()
                 .flatMap(pin -> Stream.ofNullable(OwnerMarks.of(pin).operators()))
                 .findFirst()
                 .orElse(null);
         return new Ownership(versions, operators, owners, unknown, restored);
+    }
+
+    private static List<PinOwner> owners(List<OwnerSource> sources, Cid cid) {
+        return sources.stream().flatMap(source -> source.owners(cid).stream()).toList();
     }
 
     /** Ends owners whose pin an operator has removed. */

@@ -319,14 +319,19 @@ final class RequestChanges {
         Pin stored = pins.stored(request.cid());
 
         records.checkWritable();
-        rows.beginWrite(request.key());
+        Quota quota = quotas.of(request.user());
+        // After a crash the cluster pins every request, so only one that a quota may refuse needs the note.
+        boolean isLimited = !quota.equals(Quota.NONE);
+        if (isLimited) {
+            rows.beginWrite(request.key());
+        }
         // An existing pin is checked all the same, because that also learns its size for the quota.
         if (stored == null) {
             ownWrites.begin(request);
         }
         Pin written;
         try {
-            putWithinQuota(request, credited);
+            putWithinQuota(request, quota, credited);
 
             PinOptions options = request.pin().options().toBuilder()
                     .userAllocations(wish.pin().options().userAllocations())
@@ -339,7 +344,9 @@ final class RequestChanges {
             throw e;
         }
         ownWrites.end(request);
-        rows.endWrite(request.key());
+        if (isLimited) {
+            rows.endWrite(request.key());
+        }
         records.end(leaving);
         return written;
     }
@@ -348,8 +355,7 @@ final class RequestChanges {
      * Concurrent requests all pass the first check. Each is checked again against the requests that precede it, and under Raft
      * all peers agree on those.
      */
-    private void putWithinQuota(Request request, List<Request> credited) {
-        Quota quota = quotas.of(request.user());
+    private void putWithinQuota(Request request, Quota quota, List<Request> credited) {
         if (quota.equals(Quota.NONE)) {
             records.put(request);
             return;
@@ -363,6 +369,7 @@ final class RequestChanges {
 
     private void undo(Request request, RuntimeException cause) {
         try {
+            rows.beginWrite(request.key());
             records.end(List.of(request));
             rows.endWrite(request.key());
             reconcileOrLeave(request.cid());
