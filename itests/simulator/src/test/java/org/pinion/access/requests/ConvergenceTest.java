@@ -142,6 +142,18 @@ class ConvergenceTest extends RequestsFixture {
     }
 
     @Test
+    void aCrashBetweenTheEndOfARequestAndItsDeletionLeavesNothingInTheUsersList() {
+        now(a.as(ALICE).pin(pin(1)));
+        cluster.settle();
+        crash(a.machine(), a.machine().afterRecordWrite, () -> a.as(ALICE).unpin(cid(1)));
+
+        cluster.settle();
+
+        assertThat(b.has(1)).isFalse();
+        assertThat(b.usage("alice")).isEqualTo(Usage.NONE);
+    }
+
+    @Test
     void aCrashBetweenTheEndOfTheLastRequestAndTheUnpinIsCompletedByAnotherPeer() {
         now(a.as(ALICE).pin(pin(1)));
         crash(a.machine(), a.machine().beforePinWrite, () -> a.as(ALICE).unpin(cid(1)));

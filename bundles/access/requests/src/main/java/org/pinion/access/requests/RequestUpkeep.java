@@ -109,7 +109,8 @@ final class RequestUpkeep implements RecordListener, StatusListener, AutoCloseab
                 notifyOwners(Request.cidOf(key));
             }
         } else if (table.equals(RequestRecords.ENDS)) {
-            startTicking();
+            // The peer that wrote the end may crash before it deletes the request.
+            checkLater(RequestRecords.cidOfEnd(key), SETTLE);
             notifyOwners(RequestRecords.cidOfEnd(key));
         }
     }
