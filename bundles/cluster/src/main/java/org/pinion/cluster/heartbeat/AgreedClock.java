@@ -46,14 +46,13 @@ public final class AgreedClock {
         Instant now = executors.clock().instant();
         PeerClocks measured = clocks.now();
         List<Metric> pings = boundary.otherLiveMembers();
-        List<Duration> offsets = new ArrayList<>(List.of(Duration.ZERO));
+        List<Duration> offsets = new ArrayList<>();
         pings.forEach(ping ->
                 (measured == null ? Optional.of(Duration.ZERO) : measured.offset(ping.peer())).ifPresent(offsets::add));
-        if (offsets.size() == 1 && !(pings.isEmpty() && otherWriters().isEmpty())) {
+        if (offsets.isEmpty() && !(pings.isEmpty() && otherWriters().isEmpty())) {
             return Optional.empty();
         }
-        offsets.sort(null);
-        Duration median = offsets.get((offsets.size() - 1) / 2);
+        Duration median = ClockSkew.medianOffset(offsets);
         return Optional.of(median.isNegative() ? now.plus(median) : now);
     }
 

@@ -25,7 +25,6 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.GoDuration;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -33,22 +32,20 @@ import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.monitor.PeerClocks;
 import org.pinion.spi.part.Part;
 
-/** Reports clock skew between this peer and the live members, and estimates the time of the majority. Any thread. */
+/** Reports clock skew between this peer and the live members. Any thread. */
 public final class ClockSkew implements ProblemSource {
     private static final int MAX_NAMED = 5;
 
     private final PeerId self;
-    private final Executors executors;
     private final Part<Monitor> monitor;
     private final Part<PeerClocks> clocks;
     private final LastingProblem problem;
 
     public ClockSkew(LocalPeer peer) {
         self = peer.id();
-        executors = peer.executors();
         monitor = peer.part(Monitor.class);
         clocks = peer.part(PeerClocks.class);
-        problem = new LastingProblem(ProblemCodes.CLOCKS_APART, Duration.ZERO, executors);
+        problem = new LastingProblem(ProblemCodes.CLOCKS_APART, Duration.ZERO, peer.executors());
     }
 
     /** Describes a member's clock skew as a clause; empty if there is none. */
@@ -81,9 +78,9 @@ public final class ClockSkew implements ProblemSource {
     }
 
     /** How far the median clock of all members is ahead of this peer's. Of two medians the earlier one counts. */
-    private static Duration medianOffset(List<PeerId> others, Map<PeerId, Duration> apart) {
+    static Duration medianOffset(List<Duration> ofOthers) {
         List<Duration> all = new ArrayList<>(List.of(Duration.ZERO));
-        others.forEach(other -> all.add(apart.getOrDefault(other, Duration.ZERO)));
+        all.addAll(ofOthers);
         all.sort(null);
         return all.get((all.size() - 1) / 2);
     }
@@ -96,7 +93,9 @@ public final class ClockSkew implements ProblemSource {
     }
 
     private String text(List<PeerId> others, Map<PeerId, Duration> apart) {
-        Duration middle = medianOffset(others, apart);
+        Duration middle = medianOffset(others.stream()
+                .map(other -> apart.getOrDefault(other, Duration.ZERO))
+                .toList());
         if (!middle.isZero() && 2 * apart.size() > others.size() + 1) {
             return "the clock of this peer is " + text(middle.negated()) + " most others'; synchronize it with NTP";
         }
