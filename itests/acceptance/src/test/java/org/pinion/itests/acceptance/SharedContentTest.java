@@ -25,7 +25,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +53,7 @@ class SharedContentTest {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Random random = new Random(1);
-    private final int pinningPort = TestPeer.freePort();
+    private final Map<TestPeer, Integer> pinningPorts = new HashMap<>();
     private ContentCluster cluster;
 
     @TempDir
@@ -65,6 +67,17 @@ class SharedContentTest {
         json.withObject("/names/publisher").put("secret", "ab".repeat(32));
     }
 
+    private void start(String consensus) {
+        cluster = new ContentCluster(3, consensus.equals("raft"), folder, SharedContentTest::configure);
+        for (TestPeer peer : cluster.peers()) {
+            int port = TestPeer.freePort();
+            pinningPorts.put(peer, port);
+            peer.changeConfiguration(json ->
+                    json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port));
+        }
+        cluster.start().peers().forEach(TestPeer::awaitReady);
+    }
+
     @AfterEach
     void stop() {
         cluster.close();
@@ -73,13 +86,9 @@ class SharedContentTest {
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
     void copiesStayUntilTheLastOwnerLetsGo(String consensus) throws Exception {
-        cluster = new ContentCluster(3, consensus.equals("raft"), folder, SharedContentTest::configure);
+        start(consensus);
         TestPeer first = cluster.peer(0);
         TestPeer second = cluster.peer(1);
-        first.changeConfiguration(json ->
-                json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + pinningPort));
-        cluster.start();
-        first.awaitReady();
         String alice = token(first, "alice");
         String bob = token(first, "bob");
 
@@ -118,6 +127,85 @@ class SharedContentTest {
         aClockThatIsAheadExpiresNoRequest(bob);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    void anOperatorsPinsSurviveAPausedPeerAndALostLeader(String consensus) throws Exception {
+        start(consensus);
+        boolean raft = consensus.equals("raft");
+        String user = token(cluster.peer(0), "alice");
+        for (TestPeer peer : cluster.peers()) {
+            cluster.await(
+                    "the token is replicated",
+                    () -> callService(peer, user, "GET", "/pins", "").get().statusCode() == 200 ? "" : "not yet");
+        }
+        TestPeer paused = raft ? besides(leader()).get(0) : cluster.peer(2);
+        List<Content> acknowledged;
+        try {
+            acknowledged = pinTogether(user, besides(paused), () -> Program.signal("STOP", paused.pid()));
+        } finally {
+            Program.signal("CONT", paused.pid());
+        }
+        cluster.awaitHealthy();
+        if (raft) {
+            TestPeer leader = leader();
+            acknowledged.addAll(pinTogether(user, besides(leader), leader::kill));
+            leader.startWithoutWaiting();
+            cluster.awaitHealthy();
+        }
+        // A request that failed during a fault may have taken effect all the same.
+        assertThat(cluster.peer(0).delete("/requests/alice").status()).isEqualTo(200);
+        acknowledged.forEach(content -> awaitOwners(content, "operator", cluster.peers()));
+        assertKept(acknowledged.toArray(Content[]::new));
+    }
+
+    /** The operator and a user pin the same CIDs at two peers, and the user unpins them. The fault strikes with writes in flight. */
+    private List<Content> pinTogether(String user, List<TestPeer> at, Runnable fault) throws Exception {
+        List<Content> acknowledged = new ArrayList<>();
+        int rounds = 12;
+        for (int i = 0; i < rounds; i++) {
+            Content content = unpinnedBlock(at.get(0));
+            CompletableFuture<HttpResponse<String>> requested =
+                    callService(at.get(1), user, "POST", "/pins", "{\"cid\":\"" + content.cid() + "\"}");
+            CompletableFuture<HttpResponse<String>> pinned = sendAsync(at.get(0), "POST", "/pins/" + content.cid());
+            if (i == rounds / 4) {
+                CompletableFuture.anyOf(requested, pinned).get();
+                fault.run();
+            }
+            if (pinned.get().statusCode() == 200) {
+                acknowledged.add(content);
+            }
+            if (requested.get().statusCode() == 202) {
+                String path = "/pins/"
+                        + JSON.readTree(requested.get().body())
+                                .required("requestid")
+                                .asText();
+                cluster.await("the user unpins " + content, () -> {
+                    HttpResponse<String> ended =
+                            callService(at.get(1), user, "DELETE", path, "").get();
+                    return ended.statusCode() == 202 || ended.statusCode() == 404 ? "" : ended.body();
+                });
+            } else {
+                assertThat(requested.get().statusCode())
+                        .as(requested.get().body())
+                        .isGreaterThanOrEqualTo(500);
+            }
+        }
+        assertThat(acknowledged).as(cluster::logs).hasSizeGreaterThan(rounds / 2);
+        return acknowledged;
+    }
+
+    private TestPeer leader() throws IOException, InterruptedException {
+        String state = cluster.peer(0).get("/health/raft").body();
+        return cluster.peers().stream()
+                .filter(peer -> state.contains("\"leader\":\"" + peer.id()))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no leader: " + state));
+    }
+
+    private List<TestPeer> besides(TestPeer excluded) {
+        return cluster.peers().stream().filter(peer -> !peer.equals(excluded)).toList();
+    }
+
     private void anOperatorsPinOutlivesARequestFromTheSameInstant(String user) throws Exception {
         TestPeer operators = cluster.peer(1);
         List<Content> all = new ArrayList<>();
@@ -131,7 +219,7 @@ class SharedContentTest {
             pinningService(user, "DELETE", "/pins/" + id, "");
         }
         for (Content content : all) {
-            awaitOwners(content, "operator");
+            awaitOwners(content, "operator", cluster.peers());
         }
         assertKept(all.toArray(Content[]::new));
     }
@@ -191,13 +279,13 @@ class SharedContentTest {
 
         cluster.collectGarbage();
         for (Content content : all) {
-            awaitOwners(content, "request");
+            awaitOwners(content, "request", besides(users));
             assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
         }
     }
 
-    private void awaitOwners(Content content, String onlyKind) {
-        for (TestPeer peer : List.of(cluster.peer(0), cluster.peer(2))) {
+    private void awaitOwners(Content content, String onlyKind, List<TestPeer> asked) {
+        for (TestPeer peer : asked) {
             cluster.await(content + " has one owner", () -> {
                 String owners = peer.get("/owners/" + content.cid()).body();
                 return owners.lines().count() == 1 && owners.contains("\"kind\":\"" + onlyKind)
@@ -252,21 +340,26 @@ class SharedContentTest {
         return new TokenClient("").create(peer, user, "own", "test").token();
     }
 
-    private String request(String token, Content content) throws IOException, InterruptedException {
+    private String request(String token, Content content) throws IOException {
         String created = pinningService(token, "POST", "/pins", "{\"cid\":\"" + content.cid() + "\"}");
         return JSON.readTree(created).required("requestid").asText();
     }
 
-    private String pinningService(String token, String method, String path, String body)
-            throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + pinningPort + path))
+    private String pinningService(String token, String method, String path, String body) {
+        HttpResponse<String> response =
+                callService(cluster.peer(0), token, method, path, body).join();
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 202);
+        return response.body();
+    }
+
+    private CompletableFuture<HttpResponse<String>> callService(
+            TestPeer peer, String token, String method, String path, String body) {
+        return http.sendAsync(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + pinningPorts.get(peer) + path))
                         .timeout(ContentCluster.LIMIT)
                         .header("Authorization", "Bearer " + token)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isBetween(200, 202);
-        return response.body();
     }
 }
