@@ -79,7 +79,8 @@ final class PinRestorer {
         if (!wishes.dryRun()) {
             owners.bringBack();
         }
-        Ownership all = owners.addTo(pins.read(pin.cid()));
+        Ownership read = pins.read(pin.cid());
+        Ownership all = owners.addTo(read);
         Pin stored = all.stored();
         Pin wanted = adapt(pin, all, wishes.replace());
         boolean isSame = stored != null
@@ -90,7 +91,14 @@ final class PinRestorer {
                 stored == null,
                 !isSame || lacksOwners,
                 stored != null && !stored.allocations().equals(wanted.allocations()),
-                () -> pins.change(pin.cid(), present -> put(pin, owners.addTo(present), present, wishes.replace())));
+                () -> pins.change(pin.cid(), present -> {
+                    // The plan was made outside the CID's turn, so another change may have come first.
+                    if (present.equals(read)) {
+                        return put(wanted, all, present);
+                    }
+                    Ownership current = owners.addTo(present);
+                    return put(adapt(pin, current, wishes.replace()), current, present);
+                }));
     }
 
     /** A stored pin keeps its allocations, which are newer than the saved ones, unless those are to be restored and are members. */
@@ -107,8 +115,7 @@ final class PinRestorer {
     }
 
     /** The pin is reallocated if its peers do not suit its replication factors. */
-    private CompletionStage<Pin> put(Pin saved, Ownership owners, Ownership present, boolean restoreAllocations) {
-        Pin pin = adapt(saved, owners, restoreAllocations);
+    private CompletionStage<Pin> put(Pin pin, Ownership owners, Ownership present) {
         return pins.put(
                 owners,
                 pin,
