@@ -13,6 +13,7 @@
  */
 package org.pinion.cluster.owners;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,8 +77,9 @@ public final class OwnerSources {
 
     /** The owners of a pin. */
     public Ownership read(PinVersions versions) {
-        if (versions.stored() == null && !mayOwn(versions.cid())) {
-            return new Ownership(versions, null, List.of(), Map.of(), false);
+        if (versions.stored() == null) {
+            List<PinOwner> owners = mayOwn(versions.cid()) ? owners(all(), versions.cid()) : List.of();
+            return new Ownership(versions, null, owners, Map.of(), false);
         }
         return read(
                 versions,
@@ -109,7 +111,9 @@ public final class OwnerSources {
     }
 
     private static List<PinOwner> owners(List<OwnerSource> sources, Cid cid) {
-        return sources.stream().flatMap(source -> source.owners(cid).stream()).toList();
+        List<PinOwner> owners = new ArrayList<>();
+        sources.forEach(source -> owners.addAll(source.owners(cid)));
+        return List.copyOf(owners);
     }
 
     /** Ends owners whose pin an operator has removed. */

@@ -16,11 +16,12 @@ package org.pinion.cluster.owners;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
@@ -60,11 +61,7 @@ public final class PinDerivation {
                 .mode(PinMode.ofDepth(depth))
                 .shardSize(shape.options().shardSize())
                 .pinUpdate(shape.options().pinUpdate())
-                .origins(wishes.stream()
-                        .flatMap(wish -> wish.origins().stream())
-                        .distinct()
-                        .limit(Math.max(MAX_ORIGINS, first.origins().size()))
-                        .toList())
+                .origins(origins(wishes))
                 .build();
         Pin pin = new Pin(shape.cid(), shape.type(), List.of(), depth, shape.reference(), shape.timestamp(), options);
         return !ownership.isShared()
@@ -79,26 +76,43 @@ public final class PinDerivation {
     /** The operator's options, and then those of some other owners. */
     private static List<PinOptions> wishes(Ownership ownership, Predicate<OwnerId> some) {
         List<PinOptions> wishes = new ArrayList<>();
-        Optional.ofNullable(ownership.operators()).ifPresent(pin -> wishes.add(pin.options()));
-        ownership.unknown().entrySet().stream()
-                .filter(owner -> some.test(owner.getKey()))
-                .forEach(owner -> wishes.add(owner.getValue().options()));
-        ownership.owners().stream().filter(owner -> some.test(owner.id())).forEach(owner -> wishes.add(owner.terms()));
+        Pin operators = ownership.operators();
+        if (operators != null) {
+            wishes.add(operators.options());
+        }
+        ownership.unknown().forEach((id, standIn) -> {
+            if (some.test(id)) {
+                wishes.add(standIn.options());
+            }
+        });
+        for (PinOwner owner : ownership.owners()) {
+            if (some.test(owner.id())) {
+                wishes.add(owner.terms());
+            }
+        }
         return wishes;
     }
 
+    private static List<Multiaddr> origins(List<PinOptions> wishes) {
+        Set<Multiaddr> all = new LinkedHashSet<>();
+        wishes.forEach(wish -> all.addAll(wish.origins()));
+        int limit = Math.max(MAX_ORIGINS, wishes.get(0).origins().size());
+        return List.copyOf(all).subList(0, Math.min(limit, all.size()));
+    }
+
     private static PinTerms strongest(List<PinOptions> wishes, Pin shape, PinTerms defaults) {
-        List<PinTerms> all = wishes.stream()
-                .map(wish -> withDefaults(PinTerms.of(wish), defaults))
-                .toList();
-        PinTerms terms = all.stream().reduce(PinTerms::strongest).orElseThrow();
+        PinTerms terms = withDefaults(PinTerms.of(wishes.get(0)), defaults);
+        for (PinOptions wish : wishes.subList(1, wishes.size())) {
+            terms = terms.strongest(withDefaults(PinTerms.of(wish), defaults));
+        }
         if (shape.type() != PinType.DATA) {
             return terms.replicatedAs(
                     withDefaults(PinTerms.of(shape.options()), defaults)); // the shards have their holders
         }
         // A wish for copies on every peer must not override the operator's placement rules.
         return hasRules(wishes.get(0))
-                ? terms.replicatedAs(all.stream()
+                ? terms.replicatedAs(wishes.stream()
+                        .map(wish -> withDefaults(PinTerms.of(wish), defaults))
                         .filter(one -> one.min() >= 0)
                         .reduce(PinTerms::strongest)
                         .orElse(terms))
@@ -122,11 +136,11 @@ public final class PinDerivation {
     public static List<OwnerId> listed(Ownership ownership) {
         Map<String, Integer> counts = new HashMap<>();
         List<OwnerId> listed = new ArrayList<>();
-        Stream<OwnerId> known = ownership.owners().stream()
-                .map(PinOwner::id)
-                .sorted(Comparator.comparing(OwnerId::id).reversed());
-        for (OwnerId id :
-                Stream.concat(ownership.unknown().keySet().stream(), known).toList()) {
+        List<OwnerId> all = new ArrayList<>();
+        ownership.owners().forEach(owner -> all.add(owner.id()));
+        all.sort(Comparator.comparing(OwnerId::id).reversed());
+        all.addAll(0, ownership.unknown().keySet());
+        for (OwnerId id : all) {
             if (counts.merge(id.kind(), 1, Integer::sum) <= OwnerMarks.MAX_LISTED) {
                 listed.add(id);
             }

@@ -68,16 +68,22 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
 
     /** Sorts the owners, the highest IDs first. */
     public OwnerMarks {
-        listed = listed.stream()
-                .distinct()
-                .sorted(Comparator.comparing(OwnerId::toString).reversed())
-                .toList();
+        listed = listed.size() < 2
+                ? List.copyOf(listed)
+                : listed.stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(OwnerId::toString).reversed())
+                        .toList();
     }
 
     /** Whether a pin has marks. One without them is the operator's alone. */
     public static boolean isMarked(Pin pin) {
-        Map<String, String> metadata = pin.options().metadata();
-        return !metadata.isEmpty() && metadata.keySet().stream().anyMatch(key -> isMark(key) && !key.equals(QUEUE));
+        for (String key : pin.options().metadata().keySet()) {
+            if (isMark(key) && !key.equals(QUEUE)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isMark(String key) {
@@ -196,16 +202,21 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
      */
     public Pin applyTo(Pin pin, Function<Predicate<OwnerId>, PinTerms> terms, Function<OwnerId, String> queue) {
         Predicate<OwnerId> isRequest = owner -> owner.kind().equals(REQUEST);
-        List<OwnerId> requests = listed.stream().filter(isRequest).toList();
-        String others = listed.stream()
-                .filter(isRequest.negate())
-                .map(OwnerId::toString)
-                .collect(Collectors.joining(" "));
+        List<String> requests = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (OwnerId owner : listed) {
+            if (isRequest.test(owner)) {
+                requests.add(owner.id());
+            } else {
+                others.add(owner.toString());
+            }
+        }
         Pin own = operators;
         String beside = own == null && others.isEmpty() ? "" : text(terms.apply(isRequest.negate()));
         String origins = ","
                 + (own == null ? 0 : own.options().origins().stream().distinct().count());
-        Map<String, String> marks = new TreeMap<>(Map.of(OWNERS, others, RESTORED, restored ? "true" : ""));
+        Map<String, String> marks =
+                new TreeMap<>(Map.of(OWNERS, String.join(" ", others), RESTORED, restored ? "true" : ""));
         if (own != null) {
             marks.put(
                     OPERATOR,
@@ -215,8 +226,8 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
             marks.put(NO_OPERATOR, UNLISTED_VERSIONS.kind());
         }
         if (!requests.isEmpty()) {
-            marks.put(REQUESTS, requests.stream().map(OwnerId::id).collect(Collectors.joining(",")));
-            marks.put(QUEUE, queue.apply(requests.get(0)));
+            marks.put(REQUESTS, String.join(",", requests));
+            marks.put(QUEUE, queue.apply(new OwnerId(REQUEST, requests.get(0))));
             marks.put(BESIDE_REQUESTS, beside.isEmpty() ? "" : beside + origins);
         }
         marks.values().removeIf(String::isEmpty);

@@ -125,8 +125,9 @@ final class RequestChanges {
                     Pin.of(cid, options),
                     wish.bytes(),
                     "");
-            Request admitted = admit(request, old);
-            return new PinMerger.Result(admitted.ownForm(write(admitted, wish, old, old)), !own.isEmpty());
+            Quota quota = quotas.of(caller.user());
+            Request admitted = admit(request, quota, old);
+            return new PinMerger.Result(admitted.ownForm(write(admitted, quota, wish, old, old)), !own.isEmpty());
         });
     }
 
@@ -145,6 +146,7 @@ final class RequestChanges {
             }
             Wish wish = new Wish(pin, null);
             long version = stamp(NANOS_PER_MILLI);
+            Quota quota = quotas.of(caller.user());
             Request admitted = admit(
                     new Request(
                             caller.user(),
@@ -154,8 +156,9 @@ final class RequestChanges {
                             Pin.of(cid, options(caller, wish, null)),
                             Request.UNKNOWN,
                             ""),
+                    quota,
                     old);
-            write(admitted, wish, old, sameCid);
+            write(admitted, quota, wish, old, sameCid);
             return admitted;
         });
         if (replaced != null && sameCid.isEmpty()) {
@@ -173,15 +176,11 @@ final class RequestChanges {
             for (Request request : old) {
                 Wish wish = new Wish(Pin.of(cid, terms), null);
                 PinOptions options = options(Caller.user(request.user(), Role.OWN, ""), wish, request);
-                write(
-                        admit(
-                                request.withOptions(options)
-                                        .withVersion(stamp(NANOS_PER_MICRO))
-                                        .withSize(Request.UNKNOWN),
-                                old),
-                        wish,
-                        old,
-                        old);
+                Request edited = request.withOptions(options)
+                        .withVersion(stamp(NANOS_PER_MICRO))
+                        .withSize(Request.UNKNOWN);
+                Quota quota = quotas.of(request.user());
+                write(admit(edited, quota, old), quota, wish, old, old);
             }
             return !old.isEmpty();
         });
@@ -281,8 +280,7 @@ final class RequestChanges {
     }
 
     /** Gives a request the size that it counts with, and checks it against the quota before anything is written. */
-    private Request admit(Request request, List<Request> old) {
-        Quota quota = quotas.of(request.user());
+    private Request admit(Request request, Quota quota, List<Request> old) {
         long size = request.size();
         if (size < 0) {
             // The size of another user's pin is not used here, because a refusal would then reveal that pin.
@@ -315,11 +313,10 @@ final class RequestChanges {
      * @param credited the requests that the quota no longer counts
      * @param leaving those among them that are for the same CID, and end here
      */
-    private Pin write(Request request, Wish wish, List<Request> credited, List<Request> leaving) {
+    private Pin write(Request request, Quota quota, Wish wish, List<Request> credited, List<Request> leaving) {
         Pin stored = pins.stored(request.cid());
 
         records.checkWritable();
-        Quota quota = quotas.of(request.user());
         // After a crash the cluster pins every request, so only one that a quota may refuse needs the note.
         boolean isLimited = !quota.equals(Quota.NONE);
         if (isLimited) {

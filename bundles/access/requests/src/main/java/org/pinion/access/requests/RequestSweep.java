@@ -49,7 +49,7 @@ final class RequestSweep {
     private @Nullable String sweepPosition;
     private int endPart = RequestRecords.END_PARTS;
 
-    /** {@code check} tidies the requests for a CID. */
+    /** {@code check} deletes what is left of the ended requests for a CID. */
     RequestSweep(RequestServices services, Consumer<Cid> check, BooleanSupplier stopped) {
         this.services = services;
         records = services.records();
@@ -79,16 +79,11 @@ final class RequestSweep {
         if (position != null) {
             List<RequestRows.Listed> page = services.rows().page(RequestRows.ALL, position, PAGE);
             sweepPosition = page.size() < PAGE ? null : page.get(PAGE - 1).position();
-            page.stream().map(listed -> listed.request().cid()).distinct().forEach(this::review);
+            page.stream().map(listed -> listed.request().cid()).distinct().forEach(owners.get()::review);
         }
         for (int seen = 0; seen < PAGE && endPart < RequestRecords.END_PARTS && !stopped.getAsBoolean(); ) {
             seen += sweepEnds(endPart++);
         }
-    }
-
-    private boolean review(Cid cid) {
-        check.accept(cid);
-        return owners.get().review(cid);
     }
 
     private int sweepEnds(int part) {
@@ -103,7 +98,8 @@ final class RequestSweep {
                     end = ends.next(), seen++) {
                 if (last == null || !end.cid().equals(last)) {
                     last = end.cid();
-                    settled = review(last);
+                    check.accept(last);
+                    settled = owners.get().review(last);
                 }
                 if (end.time().isBefore(old) && forgotten.size() < PAGE && settled) {
                     forgotten.add(end);
