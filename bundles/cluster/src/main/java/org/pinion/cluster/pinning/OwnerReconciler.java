@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.heartbeat.AgreedClock;
 import org.pinion.cluster.owners.Ownership;
 import org.pinion.cluster.owners.PinDerivation;
@@ -46,16 +46,16 @@ final class OwnerReconciler {
 
     private final Executors executors;
     private final Part<ClusterConfig> config;
-    private final PinsetWriter writer;
+    private final ConsensusGateway gateway;
     private final PinWriter pins;
     private final PinRemover remover;
     private final AgreedClock clock;
     private volatile OptionalLong readyNanos = OptionalLong.empty();
 
-    OwnerReconciler(LocalPeer peer, PinsetWriter writer, PinWriter pins, PinRemover remover) {
+    OwnerReconciler(LocalPeer peer, ConsensusGateway gateway, PinWriter pins, PinRemover remover) {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
-        this.writer = writer;
+        this.gateway = gateway;
         this.pins = pins;
         this.remover = remover;
         clock = new AgreedClock(peer);
@@ -67,7 +67,7 @@ final class OwnerReconciler {
 
     /** Whether this peer may change pins on its own initiative. */
     boolean isActive() {
-        return readyNanos.isPresent() && !config.get().settings().followerMode() && writer.isCaughtUp();
+        return readyNanos.isPresent() && !config.get().settings().followerMode() && gateway.isCaughtUp();
     }
 
     /** See {@link PinOwners#agreedTime}. A peer that has just started may be about to hear of members and changes that it never knew. */

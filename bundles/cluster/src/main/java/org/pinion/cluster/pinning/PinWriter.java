@@ -25,9 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.NonBlockingCalls;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.WriteConflictException;
 import org.pinion.cluster.owners.OwnerSources;
 import org.pinion.cluster.owners.Ownership;
@@ -67,7 +67,7 @@ public final class PinWriter {
     private final Part<ClusterConfig> config;
     private final Part<Denylist> denylist;
     private final NonBlockingCalls calls;
-    private final PinsetWriter writer;
+    private final ConsensusGateway gateway;
     private final PinAllocator allocator;
     private final PinMover mover;
     private final OwnerSources sources;
@@ -89,7 +89,7 @@ public final class PinWriter {
         AS_GIVEN
     }
 
-    PinWriter(LocalPeer peer, PinsetWriter writer, PlacementModule placement, OwnerSources sources) {
+    PinWriter(LocalPeer peer, ConsensusGateway gateway, PlacementModule placement, OwnerSources sources) {
         executors = peer.executors();
         workers = peer.workers();
         config = peer.part(ClusterConfig.class);
@@ -101,7 +101,7 @@ public final class PinWriter {
                 peer.part(Consensus.class),
                 peer.part(Monitor.class),
                 peer.part(Allocator.class));
-        this.writer = writer;
+        this.gateway = gateway;
         allocator = placement.allocator();
         mover = placement.mover();
         this.sources = sources;
@@ -116,7 +116,7 @@ public final class PinWriter {
     }
 
     public Ownership read(Cid cid) {
-        return sources.read(writer.read(cid));
+        return sources.read(gateway.read(cid));
     }
 
     /** Whether a change of the CID is under way on this peer. Never blocks. */
@@ -249,7 +249,7 @@ public final class PinWriter {
 
     /** Removes the stored pin, but neither its shards nor the records of its owners. */
     CompletionStage<Pin> remove(Ownership ownership) {
-        return writer.write(
+        return gateway.write(
                 new PinWrite(ownership.versions(), Objects.requireNonNull(ownership.stored()), PinWrite.Intent.REMOVE));
     }
 }

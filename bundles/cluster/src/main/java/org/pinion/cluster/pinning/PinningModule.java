@@ -15,8 +15,8 @@ package org.pinion.cluster.pinning;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.owners.OwnerSources;
 import org.pinion.cluster.placement.PlacementModule;
@@ -40,12 +40,12 @@ public final class PinningModule {
     private final PinMaintenance maintenance;
 
     public PinningModule(
-            LocalPeer peer, PinsetWriter writer, PlacementModule placement, Supplier<List<OwnerSource>> sources) {
-        ShardedPins shards = new ShardedPins(peer, writer);
-        pins = new PinWriter(peer, writer, placement, new OwnerSources(sources));
+            LocalPeer peer, ConsensusGateway gateway, PlacementModule placement, Supplier<List<OwnerSource>> sources) {
+        ShardedPins shards = new ShardedPins(peer, gateway);
+        pins = new PinWriter(peer, gateway, placement, new OwnerSources(sources));
         remover = new PinRemover(peer, pins, shards);
         pinset = new PinsetService(peer, pins, remover, shards, placement.allocator());
-        reconciler = new OwnerReconciler(peer, writer, pins, remover);
+        reconciler = new OwnerReconciler(peer, gateway, pins, remover);
         PinExpiry expiry = new PinExpiry(peer, pins.sources(), reconciler);
         upkeep = new OwnerUpkeep(peer, pins, reconciler, expiry);
         owners = new OwnerService(peer, pins, shards, reconciler, upkeep);

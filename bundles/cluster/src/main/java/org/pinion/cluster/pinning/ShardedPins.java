@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.WriteConflictException;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
@@ -78,17 +78,17 @@ public final class ShardedPins {
 
     private final Executors executors;
     private final Part<ClusterConfig> config;
-    private final PinsetWriter writer;
+    private final ConsensusGateway gateway;
     private final Part<AuditLog> audit;
     private final Part<PinState> state;
     private final Part<IpfsBlocks> blocks;
     private final Part<Datastore> datastore;
     private final Workers workers;
 
-    public ShardedPins(LocalPeer peer, PinsetWriter writer) {
+    public ShardedPins(LocalPeer peer, ConsensusGateway gateway) {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
-        this.writer = writer;
+        this.gateway = gateway;
         audit = peer.part(AuditLog.class);
         state = peer.part(PinState.class);
         blocks = peer.part(IpfsBlocks.class);
@@ -250,13 +250,13 @@ public final class ShardedPins {
     /** Changes a part in spite of concurrent moves. Returns false if it was removed, or pinned again by an add, since it was listed. */
     private boolean rewrite(Pin part, PinWrite.Intent intent, UnaryOperator<Pin> change) {
         for (int attempt = 1; ; attempt++) {
-            PinVersions read = writer.read(part.cid());
+            PinVersions read = gateway.read(part.cid());
             Pin stored = read.stored();
             if (stored == null || !Objects.equals(stored.timestamp(), part.timestamp())) {
                 return false;
             }
             try {
-                BlockingWaits.awaitWrite(writer.write(new PinWrite(read, change.apply(stored), intent)));
+                BlockingWaits.awaitWrite(gateway.write(new PinWrite(read, change.apply(stored), intent)));
                 return true;
             } catch (WriteConflictException e) {
                 if (attempt == MAX_ATTEMPTS) {

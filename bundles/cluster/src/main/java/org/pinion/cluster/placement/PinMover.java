@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
@@ -48,16 +48,16 @@ public final class PinMover {
     private final Workers workers;
     private final Part<PinState> state;
     private final Part<Consensus> consensus;
-    private final PinsetWriter writer;
+    private final ConsensusGateway gateway;
     private final ReplicaSurvey survey;
 
     private final PendingMoves pending;
 
-    PinMover(LocalPeer peer, PinsetWriter writer) {
+    PinMover(LocalPeer peer, ConsensusGateway gateway) {
         workers = peer.workers();
         state = peer.part(PinState.class);
         consensus = peer.part(Consensus.class);
-        this.writer = writer;
+        this.gateway = gateway;
         survey = new ReplicaSurvey(peer);
 
         pending = new PendingMoves(peer, this::finish);
@@ -81,11 +81,11 @@ public final class PinMover {
         Pin wanted = write.pin();
         Pin stored = write.read().stored();
         if (stored == null || wanted.isEverywhere() || wanted.type() == PinType.META) {
-            return writer.write(write);
+            return gateway.write(write);
         }
         List<PeerId> holders = holders(stored, substitutes);
         if (wanted.allocations().containsAll(holders)) {
-            return writer.write(write);
+            return gateway.write(write);
         }
         return surveyed(stored, holders, wanted.allocations(), states -> {
             List<PeerId> targets = MovePlan.preferComplete(
@@ -96,7 +96,7 @@ public final class PinMover {
             MovePlan plan = MovePlan.of(
                     holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
             return then(
-                    writer.write(
+                    gateway.write(
                             new PinWrite(write.read(), wanted.withAllocations(plan.allocations()), write.intent())),
                     written -> {
                         if (!plan.sources().isEmpty()) {
@@ -145,7 +145,7 @@ public final class PinMover {
     CompletionStage<Boolean> replace(Pin stored, List<PeerId> allocations) {
         return Set.copyOf(allocations).equals(Set.copyOf(stored.allocations()))
                 ? CompletableFuture.completedFuture(true)
-                : writer.tryWrite(new PinWrite(
+                : gateway.tryWrite(new PinWrite(
                         PinVersions.of(stored.cid(), stored),
                         stored.withAllocations(allocations),
                         PinWrite.Intent.MOVE));

@@ -13,8 +13,8 @@
  */
 package org.pinion.cluster.placement;
 
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.placement.ReplicaMover;
@@ -25,9 +25,9 @@ public final class PlacementModule {
     private final PinMover mover;
     private final ReplicaMoverService moves;
 
-    public PlacementModule(LocalPeer peer, PinsetWriter writer) {
+    public PlacementModule(LocalPeer peer, ConsensusGateway gateway) {
         allocator = new PinAllocator(peer);
-        mover = new PinMover(peer, writer);
+        mover = new PinMover(peer, gateway);
         moves = new ReplicaMoverService(peer, mover);
     }
 

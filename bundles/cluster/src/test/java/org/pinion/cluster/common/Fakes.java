@@ -75,7 +75,7 @@ public final class Fakes {
     public final FakeTracker tracker = new FakeTracker();
     public final ByWeight allocator = new ByWeight();
     public final FakeRpc rpc = new FakeRpc();
-    public final PinsetWriter writer = new PinsetWriter(peer, List::of);
+    public final ConsensusGateway writer = new ConsensusGateway(peer, List::of);
     private PlacementModule placement;
 
     public Fakes() {

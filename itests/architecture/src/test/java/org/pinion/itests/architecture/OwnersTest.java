@@ -48,10 +48,10 @@ class OwnersTest {
 
     /** The RPC server passes on the writes of other peers. */
     @Test
-    void onlyThePinsetWriterCallsTheConsensus() {
+    void onlyTheConsensusGatewayCallsTheConsensus() {
         noClasses()
                 .that()
-                .haveNameNotMatching("org\\.pinion\\.(cluster\\.common\\.PinsetWriter|rpc\\.ServerMethods)")
+                .haveNameNotMatching("org\\.pinion\\.(cluster\\.common\\.ConsensusGateway|rpc\\.ServerMethods)")
                 .should()
                 .accessTargetWhere(
                         describe(

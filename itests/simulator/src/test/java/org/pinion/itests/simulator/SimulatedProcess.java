@@ -37,9 +37,9 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.pinion.access.requests.RequestsComponent;
 import org.pinion.allocator.balanced.BalancedAllocator;
 import org.pinion.cluster.backup.BackupModule;
+import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.Informers;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.PinsetWriter;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.common.ProblemSources;
 import org.pinion.cluster.common.Registrations;
@@ -168,7 +168,7 @@ public final class SimulatedProcess {
                 .setSource(() -> peer.node.up
                         ? List.of()
                         : List.of(new Problem(ProblemCodes.IPFS_AWAY, "no response", peer.now())));
-        PinsetWriter writer = new PinsetWriter(local, List::of);
+        ConsensusGateway writer = new ConsensusGateway(local, List::of);
         HeartbeatModule heartbeat = new HeartbeatModule(local);
         PlacementModule placement = new PlacementModule(local, writer);
         placement.allocator().filterWith(() -> all(AllocationFilter.class));

@@ -34,8 +34,8 @@ import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes to the pin set through the consensus component, and reports each write to metrics and tracing. Any thread. */
-public final class PinsetWriter {
+/** Passes reads and conditional writes of pins to the consensus component, and reports each write to metrics and tracing. Any thread. */
+public final class ConsensusGateway {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
 
     private final Executors executors;
@@ -44,7 +44,7 @@ public final class PinsetWriter {
     private final Supplier<List<OperationListener>> listeners;
 
     /** {@code listeners} is asked at every write, because listeners come and go. */
-    public PinsetWriter(LocalPeer peer, Supplier<List<OperationListener>> listeners) {
+    public ConsensusGateway(LocalPeer peer, Supplier<List<OperationListener>> listeners) {
         executors = peer.executors();
         consensus = peer.part(Consensus.class);
         state = peer.part(PinState.class);
