@@ -78,6 +78,7 @@ final class CrdtPeer implements MergeTarget {
     private final DagFetcher fetcher;
     private final LocalWrites writes;
     private final AnnouncementLimiter limiter;
+    private final RetractionTask retractions;
     private final ChangeFeed feed;
     private volatile CrdtSettings settings;
     private volatile boolean follower;
@@ -127,6 +128,7 @@ final class CrdtPeer implements MergeTarget {
         exchange = context.exchange();
         announcer = new HeadsAnnouncer(lane, context.workers(), context.topic(), this::heads, context.random());
         limiter = new AnnouncementLimiter(faults);
+        retractions = new RetractionTask(lane, this, () -> !follower, faults);
         fetcher = new DagFetcher(lane, exchange, context.downloads(), this, faults);
         writes = new LocalWrites(
                 lane, this::replica, () -> this.settings, feed, context.answers(), this::announceWritten, faults);
@@ -207,6 +209,7 @@ final class CrdtPeer implements MergeTarget {
         adopt(newReplica);
         scanForMissing(newReplica);
         writes.flushIfDue();
+        retractions.scheduleIfPending();
         fetcher.restart();
         writes.storeAvailable();
         announcer.announceHeads();
@@ -297,6 +300,7 @@ final class CrdtPeer implements MergeTarget {
             deferUnpins(here);
         }
         changed(here.merge(node, announced).changes());
+        retractions.scheduleIfPending();
         merged.increment();
     }
 

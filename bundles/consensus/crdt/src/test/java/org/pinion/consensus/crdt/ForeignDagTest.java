@@ -44,6 +44,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
@@ -119,6 +120,23 @@ class ForeignDagTest {
                 .lines()
                 .filter(line -> line.contains(text))
                 .count();
+    }
+
+    @Test
+    void aForeignUnpinRemovesAPinThatWasMovedMeanwhile() {
+        TestPeer peer = start("a", OPEN);
+        Pin pin = ReplicaTest.pin(0, "moved");
+        Cid put = node(1, 1);
+        announce(put);
+        TestPeer.await("the pin", () -> peer.pins.size() == 1 && peer.consensus.isCaughtUp());
+        PinWrite move = new PinWrite(peer.consensus.read(pin.cid()), pin, PinWrite.Intent.MOVE);
+        assertThat(peer.consensus.write(move).toCompletableFuture().join()).isTrue();
+
+        Element tombstone = Element.tombstone(SetKey.of(pin.cid()), put.multihash());
+        announce(keep(DagNode.create(List.of(put), new Delta(List.of(), List.of(tombstone), 2))));
+
+        TestPeer.await("the unpin", () -> peer.events().contains("-moved"));
+        TestPeer.await("a node that joins both branches", () -> heads(peer).size() == 1);
     }
 
     @Test

@@ -32,6 +32,7 @@ import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.CrdtRows.ElementId;
 import org.pinion.consensus.crdt.store.DagHeads;
 import org.pinion.consensus.crdt.store.PrunedNodes;
+import org.pinion.consensus.crdt.store.RemovedElements;
 import org.pinion.consensus.crdt.store.SetView.Winner;
 import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
@@ -74,6 +75,7 @@ public final class DagCompaction {
 
     private byte @Nullable [] nextNode = START;
     private byte @Nullable [] nextTombstone = CrdtRows.TOMBSTONES;
+    private byte @Nullable [] nextRemoval = CrdtRows.REMOVALS;
     private long nodes;
     private long tombstones;
     private long bytes;
@@ -154,11 +156,11 @@ public final class DagCompaction {
             nextNode = nodes(nextNode, batch, gone);
         } else if (nextTombstone != null) {
             nextTombstone = tombstones(nextTombstone, batch);
+        } else if (nextRemoval != null && !dryRun) {
+            nextRemoval = new RemovedElements(store).pack(nextRemoval, batch);
+            store.write(batch, Durability.LATER);
+            return true;
         } else {
-            if (!dryRun) {
-                batch.deleteRange(Space.META, CrdtRows.REMOVALS, CrdtRows.endOf(CrdtRows.REMOVALS));
-                store.write(batch, Durability.LATER);
-            }
             return false;
         }
         if (!dryRun && !batch.isEmpty()) {

@@ -107,6 +107,9 @@ final class SupersededElements {
             }
             queued.remove(node.hash());
             node.parents().forEach(this::offer);
+            if (node.parents().isEmpty()) {
+                return false; // A DAG can have several roots, and each is concurrent with all remaining nodes.
+            }
         }
         return true;
     }
@@ -151,7 +154,11 @@ final class SupersededElements {
     /** Takes a whole key, oldest first: an element returns to the frontier if it outlives the one that has seen it. */
     private void addTombstones(SetKey key, List<Element> replaced) {
         List<StoredElement> elements = new ArrayList<>(set.elements(key));
-        elements.removeAll(new Frontier(key, set, null).elements());
+        List<StoredElement> frontier = new Frontier(key, set, null).elements();
+        if (hidesConcurrentPut(key, elements, frontier)) {
+            return;
+        }
+        elements.removeAll(frontier);
         elements.sort(Comparator.comparing(StoredElement::priority, Long::compareUnsigned));
         for (StoredElement element : elements) {
             if (isReplaced(new ElementId(key, element.block()), element.priority())) {
@@ -163,12 +170,33 @@ final class SupersededElements {
         }
     }
 
-    private boolean isReplaced(ElementId place, long height) {
-        Winner winner = set.winner(place.key());
-        if (winner == null || winner.block().equals(place.block()) || height < 0 || height >= MAX_HEIGHT) {
+    /**
+     * Returns true if the winner is an amendment, and a plain put has only lost to a concurrent one. An unpin that has not
+     * seen that put still removes the amendment, so the put must stay, and with it those that keep it out of the frontier.
+     */
+    private boolean hidesConcurrentPut(SetKey key, List<StoredElement> elements, List<StoredElement> frontier) {
+        Winner winner = set.winner(key);
+        List<StoredElement> puts =
+                elements.stream().filter(one -> !one.lineage().isAmendment()).toList();
+        if (winner == null || puts.stream().anyMatch(put -> put.block().equals(winner.block()))) {
             return false;
         }
-        int cut = cutHeights.nextSetBit((int) height);
-        return cut >= 0 && cut <= winner.priority();
+        Set<Long> seen = new HashSet<>();
+        elements.forEach(one -> seen.addAll(one.lineage().seen()));
+        long newest = puts.stream().mapToLong(StoredElement::priority).max().orElse(0);
+        return puts.stream()
+                .anyMatch(put -> !frontier.contains(put)
+                        && !seen.contains(put.fingerprint())
+                        && !hasCutBetween(put.priority(), newest));
+    }
+
+    private boolean isReplaced(ElementId place, long height) {
+        Winner winner = set.winner(place.key());
+        return winner != null && !winner.block().equals(place.block()) && hasCutBetween(height, winner.priority());
+    }
+
+    private boolean hasCutBetween(long low, long high) {
+        int cut = low < 0 || low >= MAX_HEIGHT ? -1 : cutHeights.nextSetBit((int) low);
+        return cut >= 0 && cut <= high;
     }
 }

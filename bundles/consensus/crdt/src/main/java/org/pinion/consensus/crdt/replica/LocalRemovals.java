@@ -13,23 +13,20 @@
  */
 package org.pinion.consensus.crdt.replica;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.dag.Delta.Element;
 import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
-import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.OperationLog;
+import org.pinion.consensus.crdt.store.RemovedElements;
 import org.pinion.consensus.crdt.store.SetView.StoredElement;
+import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 
 /**
@@ -38,37 +35,23 @@ import org.pinion.spi.datastore.WriteBatch;
  * thread.
  */
 final class LocalRemovals {
-    private final Datastore store;
+    private final RemovedElements recorded;
+    private final StoredSet set;
     private final OperationLog operations;
     private final PinUpdates updates;
 
-    LocalRemovals(Datastore store, OperationLog operations, PinUpdates updates) {
-        this.store = store;
+    LocalRemovals(Datastore store, StoredSet set, OperationLog operations, PinUpdates updates) {
+        recorded = new RemovedElements(store);
+        this.set = set;
         this.operations = operations;
         this.updates = updates;
     }
 
-    /** Stages the addition of tombstones, oldest first, to a key's row. A full row drops its oldest entries. */
-    void record(WriteBatch batch, SetKey key, List<Element> tombstones) {
-        if (tombstones.isEmpty()) {
-            return;
-        }
-        Set<Long> removed = recorded(key);
-        tombstones.forEach(one -> removed.add(Lineage.fingerprint(Objects.requireNonNull(one.block()))));
-        int dropped = Math.max(0, removed.size() - Lineage.MAX_SEEN);
-        ByteBuffer row = ByteBuffer.allocate((removed.size() - dropped) * Long.BYTES);
-        removed.stream().skip(dropped).forEachOrdered(row::putLong);
-        batch.put(Space.META, CrdtRows.removal(key), row.array());
-    }
-
-    private Set<Long> recorded(SetKey key) {
-        byte[] row = store.get(Space.META, CrdtRows.removal(key));
-        ByteBuffer in = ByteBuffer.wrap(row == null ? CrdtRows.NOTHING : row);
-        Set<Long> removed = new LinkedHashSet<>();
-        while (in.remaining() >= Long.BYTES) {
-            removed.add(in.getLong());
-        }
-        return removed;
+    /** Stages the record of a key's removal and returns its tombstones. */
+    List<Element> record(WriteBatch batch, SetKey key) {
+        List<Element> tombstones = set.tombstones(key);
+        recorded.add(batch, key, tombstones);
+        return tombstones;
     }
 
     /**
@@ -78,7 +61,7 @@ final class LocalRemovals {
      * @param merged supplies the key's elements after the merge
      */
     void repeat(WriteBatch batch, SetKey key, Supplier<List<StoredElement>> merged, List<PinChange> changes) {
-        Set<Long> removed = recorded(key);
+        Set<Long> removed = recorded.of(key);
         OperationLog.Entry logged = operations.get(key);
         if (removed.isEmpty() || (logged != null && logged.value() != null)) {
             return;
@@ -95,7 +78,7 @@ final class LocalRemovals {
         }
         List<Element> tombstones =
                 live.stream().map(one -> Element.tombstone(key, one.block())).toList();
-        record(batch, key, tombstones);
+        recorded.add(batch, key, tombstones);
         operations.remove(batch, key, tombstones);
         // The pin is stored if an amendment arrived before the one that it was derived from.
         updates.unpin(batch, key, changes);

@@ -105,8 +105,8 @@ final class PinUpdates {
         }
         // A logged put will outrank every node. A logged removal affects only the elements that it observed.
         return operation.value() == null
-                && winner.isPresent()
-                && !operation.removed().contains(winner.get().block());
+                && (winner.isEmpty()
+                        || !operation.removed().contains(winner.get().block()));
     }
 
     /** Stages a pin. A value that cannot be decoded removes the pin but keeps its content. */

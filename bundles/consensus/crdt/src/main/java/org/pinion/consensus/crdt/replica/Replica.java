@@ -74,6 +74,7 @@ public final class Replica {
     private final CatchUpUnpins unpins;
     private final VersionedPins versions;
     private final LocalRemovals removals;
+    private final RemoteRemovals remoteRemovals;
     /** The purpose of the change in progress. */
     private Purpose purpose = Purpose.RECORDS;
 
@@ -132,7 +133,8 @@ public final class Replica {
         updates = new PinUpdates(storage, set, operations);
         unpins = new CatchUpUnpins(storage);
         versions = new VersionedPins(storage, set, operations);
-        removals = new LocalRemovals(store, operations, updates);
+        removals = new LocalRemovals(store, set, operations, updates);
+        remoteRemovals = new RemoteRemovals(this, updates);
     }
 
     /** Reads a pin with its concurrent versions. Thread-safe; a write rejects a result that overlapped a change. */
@@ -142,6 +144,10 @@ public final class Replica {
 
     public CatchUpUnpins unpins() {
         return unpins;
+    }
+
+    public RemoteRemovals remoteRemovals() {
+        return remoteRemovals;
     }
 
     public DagHeads heads() {
@@ -208,16 +214,10 @@ public final class Replica {
             if (value != null) {
                 draft.put(Delta.Element.put(operation.key(), value, lineage));
             } else {
-                draft.remove(operation.key(), recordRemoval(batch, operation.key()));
+                draft.remove(operation.key(), removals.record(batch, operation.key()));
             }
         }
         return write(draft, batch);
-    }
-
-    private List<Delta.Element> recordRemoval(WriteBatch batch, SetKey key) {
-        List<Delta.Element> tombstones = set.tombstones(key);
-        removals.record(batch, key, tombstones);
-        return tombstones;
     }
 
     /** Appends operations to the log. When this returns they are durable and in the pin set, but not in a node yet. */
@@ -242,7 +242,7 @@ public final class Replica {
                 operations.put(batch, operation.key(), value, lineage);
                 updates.pin(batch, operation.key(), value, changes);
             } else {
-                operations.remove(batch, operation.key(), recordRemoval(batch, operation.key()));
+                operations.remove(batch, operation.key(), removals.record(batch, operation.key()));
                 updates.unpin(batch, operation.key(), changes);
             }
         }
@@ -345,6 +345,7 @@ public final class Replica {
                 removals.repeat(batch, key, () -> outcome.elementsAfter(key, set), changes);
             }
         });
+        remoteRemovals.mark(batch, outcome);
         updates.apply(batch, node, outcome, changes);
         if (announced && !isWanted(block)) {
             // It becomes a head before its ancestors arrive, so that local writes in the meantime build on it.

@@ -42,6 +42,8 @@ import org.pinion.spi.flow.Cursor;
  *           consensus/crdt/w/ mh     empty                                wanted node: linked to, but not stored yet
  *           consensus/crdt/o/ seq(8) delta of one key                     acknowledged, but not in a node yet
  *           consensus/crdt/r/ key    fingerprint(8)*                      elements that this peer has removed
+ *           consensus/crdt/p/ 2 bytes  entry(8)*                          the same after compaction, see {@link RemovedElements}
+ *           consensus/crdt/a/ key    the key's text                       its amendments may have outlived an unpin
  *           consensus/crdt/adopted   CID bytes                            imported pins up to this CID are in the DAG
  *           consensus/crdt/dirty     mh                     nodes after this key may link to missing ones
  *           consensus/crdt/version   01, 02                               this layout; 01: without f, g and v
@@ -61,6 +63,8 @@ public final class CrdtRows {
     public static final byte[] WANTED = ascii("consensus/crdt/w/");
     static final byte[] OPERATIONS = ascii("consensus/crdt/o/");
     public static final byte[] REMOVALS = ascii("consensus/crdt/r/");
+    static final byte[] PACKED_REMOVALS = ascii("consensus/crdt/p/");
+    public static final byte[] AMENDED = ascii("consensus/crdt/a/");
     public static final byte[] ADOPTED = ascii("consensus/crdt/adopted");
     public static final byte[] DIRTY = ascii("consensus/crdt/dirty");
     public static final byte[] VERSION = ascii("consensus/crdt/version");
@@ -90,6 +94,10 @@ public final class CrdtRows {
     static byte[] operation(long sequence) {
         return join(
                 OPERATIONS, ByteBuffer.allocate(Long.BYTES).putLong(sequence).array());
+    }
+
+    public static byte[] amended(SetKey key) {
+        return join(AMENDED, key.packed());
     }
 
     public static byte[] removal(SetKey key) {

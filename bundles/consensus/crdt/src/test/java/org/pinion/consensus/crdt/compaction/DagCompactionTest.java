@@ -68,7 +68,7 @@ class DagCompactionTest {
     }
 
     @Test
-    void aRemovalOutlivesAnAmendmentInASnapshotAndIsRecordedUntilCompaction() {
+    void aRemovalOutlivesAnAmendmentInASnapshotAndCompactionPacksItsRow() {
         TestReplica a = new TestReplica();
         TestReplica b = new TestReplica();
         a.write(Intent.OPERATOR, "first");
@@ -224,7 +224,7 @@ class DagCompactionTest {
         }
     }
 
-    private static List<Row> rows(TestReplica source) {
+    static List<Row> rows(TestReplica source) {
         List<Row> rows = new ArrayList<>();
         try (SnapshotRows snapshot = source.replica.snapshot()) {
             snapshot.writeTo(row -> rows.add(SnapshotRows.decode(SnapshotRows.encode(row))));
@@ -234,7 +234,7 @@ class DagCompactionTest {
         return rows;
     }
 
-    private static void tidy(TestReplica peer, String who, Consumer<Cid> made) {
+    static void tidy(TestReplica peer, String who, Consumer<Cid> made) {
         SupersededElements superseded = new SupersededElements(peer.replica);
         while (superseded.scan()) {}
         for (List<Delta.Element> some = superseded.nextTombstones(); some != null; some = superseded.nextTombstones()) {
@@ -244,7 +244,7 @@ class DagCompactionTest {
         }
     }
 
-    private static void compact(TestReplica peer, int keep) {
+    static void compact(TestReplica peer, int keep) {
         tidy(peer, "", node -> {});
         DagCompaction compaction = new DagCompaction(peer.replica, keep, false);
         while (compaction.step()) {}
