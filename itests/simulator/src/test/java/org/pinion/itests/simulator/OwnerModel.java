@@ -37,6 +37,7 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 final class OwnerModel {
     private final SimulatedCluster cluster;
     private final Map<Cid, Subject> subjects = new TreeMap<>();
+    private final Map<String, Long> quotas = new TreeMap<>();
     private final List<Command> unsettled = new ArrayList<>();
 
     /** The least that an owner has asked for. */
@@ -93,6 +94,20 @@ final class OwnerModel {
         cluster.content.onDeletion = this::checkCopies;
     }
 
+    /** Gives an owner a quota in bytes. Its claims bind the cluster for as long as all that it may have fits. */
+    void limit(String owner, long bytes) {
+        quotas.put(owner, bytes);
+    }
+
+    private boolean mayExceedQuota(String owner) {
+        return quotas.containsKey(owner)
+                && subjects.keySet().stream()
+                                .filter(cid -> subjects.get(cid).may.containsKey(owner))
+                                .mapToLong(cluster.content::size)
+                                .sum()
+                        > quotas.get(owner);
+    }
+
     private Command begin(List<Cid> cids) {
         Command command = new Command(cids);
         for (Command other : unsettled) {
@@ -116,9 +131,7 @@ final class OwnerModel {
         /** It keeps what it does not name of the owner's terms. */
         MERGES,
         /** It may find nothing to write in the peer's own state, so it binds only if that is current. */
-        IF_CURRENT,
-        /** A quota may refuse it afterwards. */
-        NONE
+        IF_CURRENT
     }
 
     Command claim(String owner, List<Cid> cids, Promise promise, Force force) {
@@ -128,8 +141,7 @@ final class OwnerModel {
             cluster.content.withdrawn.remove(cid);
         }
         command.onSuccess = () -> {
-            if (force != Force.NONE
-                    && (force != Force.IF_CURRENT || command.alone)
+            if ((force != Force.IF_CURRENT || command.alone)
                     && command.rivals.stream().noneMatch(rival -> rival.ends.test(owner))) {
                 cids.forEach(cid -> subjects.get(cid).must.add(owner));
             }
@@ -176,6 +188,7 @@ final class OwnerModel {
 
     /** Checks safety. It runs after every step, and at every deletion of a copy. */
     void check() {
+        subjects.keySet().forEach(cid -> release(cid, this::mayExceedQuota));
         boolean quiet = cluster.isConverged() && unsettled.stream().allMatch(Command::isOver);
         if (quiet) {
             unsettled.stream()
@@ -206,7 +219,9 @@ final class OwnerModel {
 
     private void checkCopies(Cid cid) {
         Subject subject = subjects.get(cid);
-        release(cid, owner -> !subject.may.get(owner).until.isAfter(cluster.now()));
+        release(
+                cid,
+                owner -> mayExceedQuota(owner) || !subject.may.get(owner).until.isAfter(cluster.now()));
         subject.stored.removeIf(owner -> !subject.may.get(owner).recursive);
         demand(subject.stored.isEmpty() || !cluster.content.holders(cid).isEmpty(), cid, "has lost its last copy");
         if (subject.stored.isEmpty()) {

@@ -63,6 +63,7 @@ final class RandomRun {
     /** The only content that gets expiries within a run. */
     private static final Cid SHORT_LIVED = cid(0);
 
+    private static final long QUOTA_BYTES = 2_500;
     private static final int PEERS = 3;
     private static final int STEPS = 40;
     private static final Duration MONTH = Duration.ofDays(30);
@@ -110,7 +111,8 @@ final class RandomRun {
     private void run() {
         cluster.section("maintenance.trash").put("retention", random.nextBoolean() ? "1h" : "0s");
         cluster.start(PEERS);
-        cluster.peer(0).operator().call("SetQuota", "user=" + LIMITED, "bytes=2500");
+        cluster.peer(0).operator().call("SetQuota", "user=" + LIMITED, "bytes=" + QUOTA_BYTES);
+        model.limit(LIMITED, QUOTA_BYTES);
         // Some runs have few kinds of commands, so that those meet often.
         List<Consumer<SimulatedPeer>> kinds =
                 new ArrayList<>(List.of(this::operatorClaims, this::userClaims, this::userEnds));
@@ -242,17 +244,12 @@ final class RandomRun {
                 pin.maxDepth() != 0,
                 Objects.requireNonNullElse(terms.expireAt(), Instant.MAX));
         if (owner.equals(LIMITED)) {
-            // The new terms replace the old ones, and may then be refused.
-            model.end(List.of(cid), one -> one.equals(LIMITED) || one.equals(RESTORED), one -> false)
-                    .finish(false);
+            // The new terms replace restored ones, and may then be refused.
+            model.end(List.of(cid), RESTORED::equals, one -> false).finish(false);
         }
         String text = owner + " " + verb + " " + number(cid) + " (" + terms.replicationMin() + " copies, "
                 + terms.mode() + ", until " + terms.expireAt() + ")";
-        start(
-                peer,
-                text,
-                model.claim(owner, List.of(cid), promise, owner.equals(LIMITED) ? OwnerModel.Force.NONE : force),
-                () -> call.accept(pin));
+        start(peer, text, model.claim(owner, List.of(cid), promise, force), () -> call.accept(pin));
     }
 
     private void operatorClaims(SimulatedPeer peer) {
@@ -358,14 +355,14 @@ final class RandomRun {
             return;
         }
         if (random.nextInt(3) == 0) {
-            Pin gone = Pin.of(cid, PinOptions.NONE);
+            Cid gone = cid;
             // The other peers end the requests, or give a version its pin back, within this time.
             start(
                     peer,
                     "operator unpins at a Go peer " + number(cid),
-                    model.end(List.of(cid), any -> true, none -> false),
+                    model.end(List.of(cid), any -> true, owner -> !owner.equals(NAME)),
                     () -> {
-                        await(peer.get(Consensus.class).logUnpin(gone));
+                        ((SimulatedCrdt) peer.process().consensus).unpinAtGoPeer(gone);
                         cluster.run(Duration.ofSeconds(20));
                     });
         } else {

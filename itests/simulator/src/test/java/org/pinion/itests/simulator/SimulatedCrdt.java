@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.replica.PinOperation;
 import org.pinion.consensus.crdt.replica.Replica;
@@ -81,8 +82,21 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
         feed.synced(written.changes());
     }
 
+    /** Merges the unpin of a Go peer that has this peer's state. No replica records it as its own. */
+    void unpinAtGoPeer(Cid cid) {
+        List<Delta.Element> tombstones = replica.set().tombstones(SetKey.of(cid));
+        if (!tombstones.isEmpty()) {
+            DagNode node = DagNode.create(
+                    replica.heads().cids(),
+                    new Delta(List.of(), tombstones, replica.heads().maxHeight() + 1));
+            announce(new Replica.Written(
+                    List.of(node.cid()), replica.merge(node, true).changes()));
+        }
+    }
+
     private void merge(DagNode node) {
         feed.synced(replica.merge(node, true).changes());
+        feed.synced(replica.remoteRemovals().retract(!peer.follower));
         if (replica.operations().size() > 0) {
             announce(replica.flushLog());
         }
