@@ -23,7 +23,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * The changes that one DAG node carries.
  *
  * @param elements the keys that are set; their IDs are empty or hold a {@link Lineage}
- * @param tombstones the elements of other nodes that are removed; their values are empty
+ * @param tombstones the elements of other nodes that are removed; their values are empty except in a retraction
  * @param priority the node's height in the DAG, starting at 1; unsigned
  */
 public record Delta(List<Element> elements, List<Element> tombstones, long priority) {
@@ -45,6 +45,7 @@ public record Delta(List<Element> elements, List<Element> tombstones, long prior
      */
     public record Element(String key, String id, byte[] value) {
         private static final byte[] NO_VALUE = {};
+        private static final byte[] RETRACTION = {1};
 
         public static Element put(SetKey key, byte[] value) {
             return new Element(key.text(), "", value);
@@ -56,6 +57,15 @@ public record Delta(List<Element> elements, List<Element> tombstones, long prior
 
         public static Element tombstone(SetKey key, Multihash block) {
             return new Element(key.text(), "/" + Multibase.base32Upper(block.bytes()), NO_VALUE);
+        }
+
+        /** Returns a tombstone for an amendment that has outlived an unpin. Its value tells it from one of compaction. */
+        public static Element retraction(SetKey key, Multihash block) {
+            return new Element(key.text(), tombstone(key, block).id, RETRACTION);
+        }
+
+        public boolean isRetraction() {
+            return Arrays.equals(value, RETRACTION);
         }
 
         /** Returns the node that a tombstone refers to, or null if its ID is malformed and can match no element. */

@@ -77,7 +77,7 @@ final class LocalRemovals {
             removed.add(element.fingerprint());
         }
         List<Element> tombstones =
-                live.stream().map(one -> Element.tombstone(key, one.block())).toList();
+                live.stream().map(one -> Element.retraction(key, one.block())).toList();
         recorded.add(batch, key, tombstones);
         operations.remove(batch, key, tombstones);
         // The pin is stored if an amendment arrived before the one that it was derived from.

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.store.CrdtRows;
@@ -76,11 +77,13 @@ public final class RemoteRemovals {
             }
         }
         outcome.elements().forEach((key, element) -> {
-            if (element.lineage().isAmendment()
-                    && !Collections.disjoint(
-                            deadSources(key, outcome.elementsAfter(key, replica.set())),
-                            element.lineage().seen())) {
-                mark(batch, key);
+            if (element.lineage().isAmendment()) {
+                List<StoredElement> live =
+                        replica.operations().withoutRemoved(key, outcome.elementsAfter(key, replica.set()));
+                if (!Collections.disjoint(
+                        deadSources(key, live), element.lineage().seen())) {
+                    mark(batch, key);
+                }
             }
         });
     }
@@ -123,7 +126,10 @@ public final class RemoteRemovals {
             List<PinChange> changes = new ArrayList<>();
             keys.forEach(key -> batch.delete(Space.META, CrdtRows.amended(key)));
             for (SetKey key : unpinned) {
-                replica.operations().remove(batch, key, replica.set().tombstones(key));
+                List<Delta.Element> tombstones = replica.set().elements(key).stream()
+                        .map(one -> Delta.Element.retraction(key, one.block()))
+                        .toList();
+                replica.operations().remove(batch, key, tombstones);
                 updates.unpin(batch, key, changes);
             }
             replica.write(batch, Datastore.Durability.LATER);

@@ -37,7 +37,7 @@ import org.pinion.spi.datastore.Space;
  * Searches a complete DAG for proof that amendments have outlived an unpin. The tombstones of an unpin look like those
  * that compaction writes for superseded elements, but compaction leaves a live element among its node's ancestors, and
  * an unpin leaves none. A key is therefore unpinned if every source of its amendments has a tombstone, and no node with
- * a tombstone for the key descends from a live element. One instance runs once, on the replica's thread.
+ * a tombstone for the key descends from a live element, retractions aside. One instance runs once, on the replica's thread.
  */
 final class UnpinSearch {
     /** These limits bound how long the search delays writes. Keys that are undecided by then keep their pins. */
@@ -100,7 +100,9 @@ final class UnpinSearch {
             Candidate candidate = open.get(tombstone.key());
             Multihash target = candidate == null ? null : tombstone.block();
             if (candidate != null && target != null) {
-                visit.tombstoned.set(candidate.index);
+                if (!tombstone.isRetraction()) {
+                    visit.tombstoned.set(candidate.index);
+                }
                 candidate.sources.remove(Lineage.fingerprint(target));
                 acceptIfProven(candidate);
             }

@@ -105,6 +105,20 @@ class ConcurrentUnpinsTest {
     }
 
     @Test
+    void aMoveThatArrivesWhileARetractionWaitsForItsBatchIsRetractedToo() {
+        foreignUnpin(go);
+        mover.write(MOVE, "once");
+        other.hear(go);
+        other.hear(mover);
+        other.replica.remoteRemovals().retract(true);
+        mover.write(MOVE, "twice");
+        other.hear(mover);
+        other.replica.flushLog();
+        settle(other);
+        assertThat(other.names()).isEmpty();
+    }
+
+    @Test
     void aForeignUnpinDropsAMoveThatWaitsForItsBatch() {
         mover.replica.append(List.of(mover.operation(MOVE, "moved")));
         foreignUnpin(go);
@@ -246,7 +260,7 @@ class ConcurrentUnpinsTest {
     }
 
     @Test
-    void aPutThatNoUnpinHasSeenStaysAndAnUnpinThatHasSeenAllPutsStands() {
+    void aPinStaysExactlyIfNoUnpinHasSeenOneOfItsPuts() {
         for (int seed = 0; seed < (Boolean.getBoolean("pinion.long") ? 20_000 : 400); seed++) {
             runHistory(seed);
         }
@@ -290,7 +304,7 @@ class ConcurrentUnpinsTest {
                     .isEqualTo(peers.get(0).pinList());
             if (!unpins.stream().flatMap(List::stream).toList().containsAll(puts)) {
                 assertThat(peer.pinList()).as("seed %d", seed).hasSize(1);
-            } else if (!compacts && unpins.contains(puts)) {
+            } else if (!compacts) {
                 assertThat(peer.pinList()).as("seed %d", seed).isEmpty();
             }
         }
