@@ -99,6 +99,11 @@ final class OwnerModel {
         quotas.put(owner, bytes);
     }
 
+    /** Charges an owner's quota for a request that may exist beside another for the same content. */
+    void chargeAgain(String owner, Cid cid) {
+        quotas.computeIfPresent(owner, (any, bytes) -> bytes - cluster.content.size(cid));
+    }
+
     private boolean mayExceedQuota(String owner) {
         return quotas.containsKey(owner)
                 && subjects.keySet().stream()

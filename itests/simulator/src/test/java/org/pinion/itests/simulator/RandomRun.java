@@ -268,6 +268,7 @@ final class RandomRun {
     private void userClaims(SimulatedPeer peer) {
         String user = oneOf(USERS);
         if (random.nextInt(5) == 0) {
+            model.chargeAgain(user, cid);
             claim(
                     peer,
                     user,
@@ -444,6 +445,7 @@ final class RandomRun {
     private OwnerModel.Command restoring(List<Cid> cids) {
         List<String> owners =
                 Stream.concat(USERS.stream(), Stream.of(OPERATOR, RESTORED)).toList();
+        cids.forEach(one -> model.chargeAgain(LIMITED, one));
         cids.forEach(one -> model.weaken(
                 one, owners, new OwnerModel.Promise(1, false, one.equals(SHORT_LIVED) ? cluster.now() : inAMonth)));
         return model.claim(RESTORED, cids, new OwnerModel.Promise(1, false, inAMonth), OwnerModel.Force.IF_CURRENT);
