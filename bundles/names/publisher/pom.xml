@@ -37,5 +37,9 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.ipld.dag</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.common</artifactId>
+    </dependency>
   </dependencies>
 </project>

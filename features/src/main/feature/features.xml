@@ -330,7 +330,7 @@
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.scrub/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-trash" description="Retains unpinned content so that an unpin can be undone" version="${project.version}">
-    <details>Also uses, if installed: pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-api-content, pinion-maintenance-sizes</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.trash/${project.version}</bundle>
@@ -397,9 +397,11 @@
     <feature>pinion-events</feature>
     <feature>pinion-names-resolver</feature>
     <feature>pinion-access-keyring</feature>
+    <feature>pinion-api-content</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.names.publisher/${project.version}</bundle>
   </feature>
   <feature name="pinion-denylist" description="Denylists of content that the peer refuses" version="${project.version}">
+    <details>Also uses, if installed: pinion-api-content</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
     <feature>pinion-snakeyaml</feature>
@@ -426,7 +428,7 @@
     <bundle start-level="80">mvn:org.pinion/org.pinion.lists/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-restapi" description="The cluster REST API" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-requests, pinion-consensus-raft, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-requests, pinion-api-content, pinion-consensus-raft, pinion-maintenance-sizes</details>
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-json</feature>
@@ -459,12 +461,13 @@
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-content" description="The REST endpoints that list and read content" version="${project.version}">
-    <details>Also uses, if installed: pinion-names-resolver</details>
+    <details>Also uses, if installed: pinion-names-publisher, pinion-names-resolver</details>
     <feature>pinion-api-common</feature>
     <feature>pinion-api-restapi</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.api.content/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-kuborpc" description="The Kubo RPC API of the embedded node, together with the gateway" version="${project.version}">
+    <details>Also uses, if installed: pinion-access-requests, pinion-maintenance-trash</details>
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-api-gateway</feature>

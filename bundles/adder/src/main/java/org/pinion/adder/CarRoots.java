@@ -25,6 +25,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddOutput.Added;
 import org.pinion.spi.adder.AddParams;
@@ -45,6 +46,7 @@ final class CarRoots implements Roots {
     private final Missing missing = new Missing();
     private final Session session;
     private final AddOutput output;
+    private boolean direct;
 
     /** Looks for what the archive lacks with {@code here} and {@code elsewhere}. */
     CarRoots(AddParams params, Session session, AddOutput output, Predicate<Cid> here, Elsewhere elsewhere) {
@@ -75,16 +77,22 @@ final class CarRoots implements Roots {
             missing.root(root);
             long bytes = 0;
             long fileBytes = 0;
+            boolean hasRoot = false;
+            boolean hasOthers = false;
             for (Block block = car.next(); block != null; block = car.next()) {
                 check(block.cid());
                 bytes += block.data().length;
                 if (block.cid().equals(root)) {
                     fileBytes = fileBytes(block);
+                    hasRoot = true;
+                } else {
+                    hasOthers = true;
                 }
                 missing.block(block);
                 session.put(block, block.data().length);
             }
-            if (!params.noPin()) {
+            direct = params.pin().mode() == PinMode.DIRECT && !params.shard() && hasRoot && !hasOthers;
+            if (!params.noPin() && !direct) {
                 missing.check(here, elsewhere);
             }
             session.root(root);
@@ -94,6 +102,11 @@ final class CarRoots implements Roots {
             Thread.currentThread().interrupt();
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the add was interrupted", e);
         }
+    }
+
+    /** Whether a direct pin was requested and keeps all of the archive that was read, which is only its root block. */
+    boolean isDirect() {
+        return direct;
     }
 
     private static CarReader open(Entry entry) throws IOException {

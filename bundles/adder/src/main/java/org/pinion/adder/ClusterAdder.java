@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.osgi.framework.BundleContext;
@@ -154,6 +155,7 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
             throws IOException {
         check(params);
         Map<Cid, Long> rootSizes = new HashMap<>();
+        AtomicBoolean direct = new AtomicBoolean();
         PinOptions options =
                 params.pin().toBuilder().mode(PinMode.RECURSIVE).pinUpdate(null).build();
         Ports ports = new Ports(
@@ -161,7 +163,8 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
                 first -> route(Pin.of(first, options), params.local() && !params.shard()),
                 destinations,
                 pin -> target.pin(
-                        isEverywhere(pin.options()) ? pin.withAllocations(List.of()) : pin,
+                        (direct.get() ? asDirect(pin) : pin)
+                                .withAllocations(isEverywhere(pin.options()) ? List.of() : pin.allocations()),
                         rootSizes.getOrDefault(pin.cid(), -1L)),
                 known);
         LastLine lines = new LastLine(output);
@@ -179,6 +182,7 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
                     ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
                     : new FileRoots(params, checked, lines);
             List<Cid> roots = builder.of(source);
+            direct.set(builder instanceof CarRoots car && car.isDirect());
             rootSizes.putAll(session.sizes(roots));
             session.finish(roots);
             if (recorder != null && !params.noPin()) {
@@ -189,6 +193,10 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
             lines.finish(session.holders());
             return roots.get(roots.size() - 1);
         }
+    }
+
+    private static Pin asDirect(Pin pin) {
+        return Pin.of(pin.cid(), pin.options().toBuilder().mode(PinMode.DIRECT).build());
     }
 
     private static void check(AddParams params) {

@@ -26,9 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.ClusterException;
@@ -299,6 +301,27 @@ class ClusterAdderTest {
         assertThat(cluster.pins).isEmpty();
         assertThat(cluster.store(cluster.self).complete).isFalse();
         assertThat(cluster.store(cluster.other).complete).isFalse();
+    }
+
+    @Test
+    void onlyACarOfJustItsRootCanBePinnedDirectly() throws Exception {
+        Block leaf = new Block(Cid.v1(Cid.RAW, Multihash.sha256(new byte[1])), new byte[1]);
+        byte[] links = DagCbor.encodeLinks(List.of(leaf.cid()));
+        Block root = new Block(Cid.v1(Cid.DAG_CBOR, Multihash.sha256(links)), links);
+        params.format = "car";
+        params.pin = PinOptions.builder().mode(PinMode.DIRECT).build();
+
+        for (List<Block> blocks : List.of(List.of(root), List.of(root, leaf))) {
+            ByteArrayOutputStream car = new ByteArrayOutputStream();
+            try (CarWriter writer = new CarWriter(car, List.of(root.cid()))) {
+                for (Block block : blocks) {
+                    writer.write(block);
+                }
+            }
+            add(new Source().file("x.car", car.toByteArray()));
+        }
+
+        assertThat(cluster.pins).extracting(Pin::maxDepth).containsExactly(0, -1);
     }
 
     @Test

@@ -39,4 +39,9 @@ public final class ApiException extends RuntimeException {
     public int code() {
         return code;
     }
+
+    /** Whether the peer lacks the route. An endpoint's own 404 names what is missing, and that of an unknown route does not. */
+    public boolean isUnknownRoute() {
+        return code == 404 && String.valueOf(getMessage()).matches("(404 page )?not found");
+    }
 }

@@ -13,6 +13,7 @@
  */
 package org.pinion.client;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ import org.pinion.spi.flow.Cursor;
  * Lists and reads content at any peer, whether or not it holds a copy. Every method blocks; the caller closes cursors and
  * streams. Any thread.
  *
- * <p>A <em>target</em> is {@code CID}, {@code /ipfs/CID}, {@code ipfs://CID} or the name of a pin, optionally followed by a
+ * <p>A <em>target</em> is a CID, an IPFS path, a URL, or the name of a pin or a site, optionally followed by a
  * path. Failures are {@link ApiException}s, also while a stream is read: 404 for an unknown name, 504 for a missing block,
  * and 501 if the peer runs IPFS Cluster or a release without these endpoints.
  */
@@ -75,6 +76,20 @@ public final class ContentCalls {
         return supported(() -> http.stream("GET", route("ls", target) + page, ContentEntry::read));
     }
 
+    /**
+     * A page of a directory with its small files and subdirectories, as far as they fit into a few megabytes.
+     *
+     * @param after the name of the last entry of the previous page; empty for the first page
+     */
+    public ContentPage tree(String target, String after) {
+        String route = route("tree", target) + "&after=" + ClusterClient.encode(after);
+        try (InputStream in = new ResponseBody(open(route, ""), silenceLimit())) {
+            return ContentPage.read(in);
+        } catch (IOException e) {
+            throw new ApiException("the peer's listing of " + target + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
     /** Reads a whole file; see {@link #read(ContentEntry, long, long)}. */
     public InputStream read(String target) {
         return read(stat(target), 0, Long.MAX_VALUE);
@@ -125,12 +140,11 @@ public final class ContentCalls {
                 + blockTimeout.toMillis() + "ms";
     }
 
-    /** The endpoints' own 404 names what is missing; that of an unknown route does not. */
     private static <T> T supported(Supplier<T> request) {
         try {
             return request.get();
         } catch (ApiException e) {
-            if (e.code() == 404 && String.valueOf(e.getMessage()).matches("(404 page )?not found")) {
+            if (e.isUnknownRoute()) {
                 throw new ApiException(
                         501,
                         "this peer cannot read content: it runs IPFS Cluster or an older Pinion, or is still starting;"

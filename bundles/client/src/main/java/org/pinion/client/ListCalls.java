@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +48,28 @@ public final class ListCalls {
      * @param charset its encoding; empty to let the peer detect it
      * @param dryRun whether nothing is to change
      * @param sender reads and sends the list on another thread than the caller's
+     * @param selection which of its CIDs are meant
      */
-    public record Request(InputStream list, String charset, boolean dryRun, Executor sender) {}
+    public record Request(InputStream list, String charset, boolean dryRun, Executor sender, Selection selection) {
+        /** A request that lets the peer find the CIDs. */
+        public Request(InputStream list, String charset, boolean dryRun, Executor sender) {
+            this(list, charset, dryRun, sender, new Selection(List.of(), false, false));
+        }
+    }
+
+    /**
+     * Which CIDs of a list are meant. Without a choice of fields, those that may or may not be meant are failures.
+     *
+     * @param fields the columns or JSON fields to use, as {@link ListResult.Details#fields} names them
+     * @param allFields whether to use every field instead
+     * @param partial whether to accept a list that is only a part of an export
+     */
+    public record Selection(List<String> fields, boolean allFields, boolean partial) {
+        /** Copies the fields. */
+        public Selection {
+            fields = List.copyOf(fields);
+        }
+    }
 
     private final HttpTransport http;
 
@@ -75,8 +96,11 @@ public final class ListCalls {
 
     private Cursor<ListResult> send(String prefix, Request request) {
         String target = prefix + "summary=true&quiet=" + !request.dryRun + "&dry-run=" + request.dryRun + "&charset="
-                + ClusterClient.encode(request.charset);
+                + ClusterClient.encode(request.charset) + query(request.selection);
         requireSupport(target);
+        if (request.selection.allFields || !request.selection.fields.isEmpty()) {
+            requireFieldSupport(target);
+        }
         return http.upload(target, new TextUpload(request.list), request.sender, ListCalls::read)
                 .filter(Optional::isPresent)
                 .map(Optional::orElseThrow);
@@ -96,6 +120,28 @@ public final class ListCalls {
                         NOT_IMPLEMENTED, "only Pinion peers read lists; with IPFS Cluster, pass the CIDs as arguments");
             }
             throw e;
+        }
+    }
+
+    private static String query(Selection selection) {
+        StringBuilder query = new StringBuilder();
+        selection.fields.forEach(field -> query.append("&field=").append(ClusterClient.encode(field)));
+        return query + (selection.allFields ? "&all-fields=true" : "") + (selection.partial ? "&partial=true" : "");
+    }
+
+    /** A peer whose summary has no fields would ignore the choice, and change other pins than those that are meant. */
+    private void requireFieldSupport(String target) {
+        try (Cursor<List<String>> summaries = http.stream("POST", target, in -> {
+            List<String> keys = new ArrayList<>();
+            in.object(summary -> in.object(keys::add));
+            return keys;
+        })) {
+            List<String> keys = summaries.next();
+            if (keys == null || !keys.contains("fields")) {
+                throw new ApiException(
+                        NOT_IMPLEMENTED,
+                        "this peer's release of Pinion cannot choose the fields of a list; upgrade it, or send a list with only those CIDs");
+            }
         }
     }
 
@@ -137,23 +183,41 @@ public final class ListCalls {
     private static ListResult summary(JsonIn in) throws IOException {
         Map<String, Long> counts = new HashMap<>();
         List<String> notes = new ArrayList<>();
+        Map<String, Long> skipReasons = new LinkedHashMap<>();
+        Map<String, Long> fields = new LinkedHashMap<>();
         boolean[] done = {false};
+        boolean[] incomplete = {false};
         in.object(field -> {
             switch (field) {
                 case "done" -> done[0] = in.bool();
                 case "notes" -> notes.addAll(ApiRecords.strings(in));
-                case "added", "changed", "unchanged", "removed", "skipped", "failed" -> counts.put(field, in.number());
+                case "added", "changed", "unchanged", "removed", "skipped", "failed", "left_out", "path_pins" ->
+                    counts.put(field, in.number());
+                case "incomplete" -> incomplete[0] = in.bool();
+                case "skip_reasons" -> in.exactObject(reason -> skipReasons.put(reason, in.number()));
+                case "fields" -> in.exactObject(name -> fields.put(name, in.number()));
                 default -> {}
             }
         });
+        long skipped = counts.getOrDefault("skipped", 0L);
+        if (skipped > 0 && skipReasons.isEmpty()) {
+            // An older peer skips nothing else.
+            skipReasons.put("indirect", skipped);
+        }
         return new ListResult.Summary(
                 done[0],
                 counts.getOrDefault("added", 0L),
                 counts.getOrDefault("changed", 0L),
                 counts.getOrDefault("unchanged", 0L),
                 counts.getOrDefault("removed", 0L),
-                counts.getOrDefault("skipped", 0L),
+                skipped,
                 counts.getOrDefault("failed", 0L),
-                notes);
+                notes,
+                new ListResult.Details(
+                        counts.getOrDefault("left_out", 0L),
+                        incomplete[0],
+                        counts.getOrDefault("path_pins", 0L),
+                        skipReasons,
+                        fields));
     }
 }

@@ -13,7 +13,10 @@
  */
 package org.pinion.client;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -46,9 +49,10 @@ public sealed interface ListResult {
      * @param changed existing pins that got other options
      * @param unchanged existing pins that already had the options
      * @param removed pins that were unpinned
-     * @param skipped indirect pins
+     * @param skipped items that are not meant, such as indirect pins
      * @param failed the number of failures
      * @param notes what the peer guessed or ignored, for the user
+     * @param details further counts
      */
     record Summary(
             boolean done,
@@ -58,11 +62,52 @@ public sealed interface ListResult {
             long removed,
             long skipped,
             long failed,
-            List<String> notes)
+            List<String> notes,
+            Details details)
             implements ListResult {
         /** Copies the notes. */
         public Summary {
             notes = List.copyOf(notes);
+        }
+
+        /** A summary without details, in which every skipped item is an indirect pin. */
+        public Summary(
+                boolean done,
+                long added,
+                long changed,
+                long unchanged,
+                long removed,
+                long skipped,
+                long failed,
+                List<String> notes) {
+            this(
+                    done,
+                    added,
+                    changed,
+                    unchanged,
+                    removed,
+                    skipped,
+                    failed,
+                    notes,
+                    new Details(0, false, 0, skipped == 0 ? Map.of() : Map.of("indirect", skipped), Map.of()));
+        }
+    }
+
+    /**
+     * Further counts of a summary.
+     *
+     * @param leftOut the failures that are CIDs in a field that has to be {@linkplain ListCalls.Selection chosen}
+     * @param incomplete whether one failure is that the list lacks pages of an export
+     * @param pathPins direct pins that were added or strengthened along listed paths
+     * @param skipReasons the skipped items by reason: {@code indirect}, {@code unpinned} or {@code not chosen}
+     * @param fields the number of CIDs in each of the first fields; empty until the list is done
+     */
+    record Details(
+            long leftOut, boolean incomplete, long pathPins, Map<String, Long> skipReasons, Map<String, Long> fields) {
+        /** Copies the maps in their order. */
+        public Details {
+            skipReasons = Collections.unmodifiableMap(new LinkedHashMap<>(skipReasons));
+            fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
         }
     }
 }

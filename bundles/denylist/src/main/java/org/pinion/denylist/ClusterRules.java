@@ -114,8 +114,8 @@ final class ClusterRules {
         if (!Files.exists(copy)) {
             return null;
         }
-        RuleList saved = DenylistParser.read(copy, null);
-        return new RuleList(SOURCE, saved.rules(), saved.faults(), saved.faultCount());
+        RuleList saved = DenylistParser.read(copy, RuleTable::new);
+        return new RuleList(SOURCE, saved.rules(), saved.faults(), saved.faultCount(), false);
     }
 
     /** Parses the loaded records; returns null if there are none. */
@@ -133,7 +133,7 @@ final class ClusterRules {
                 faults.add("a record of the table " + TABLE.name() + " is ignored: " + e.getMessage());
             }
         }
-        return new RuleList(SOURCE, rules, faults.stream().limit(1).toList(), faults.size());
+        return new RuleList(SOURCE, rules, faults.stream().limit(1).toList(), faults.size(), false);
     }
 
     /** Replaces the copy by the loaded records, or fails with {@code STORAGE}. */

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.pinion.common.site.UrlText;
+import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.CommandResult;
@@ -35,6 +37,8 @@ import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.names.ContentResolver;
+import org.pinion.spi.part.Part;
 
 /** The endpoints under {@code /denylist}, which are the commands {@code block ...}. All are for administrators. */
 final class DenylistEndpoints {
@@ -43,9 +47,11 @@ final class DenylistEndpoints {
 
     private final LiveRules rules;
     private final ClusterRules cluster;
+    private final Part<ContentResolver> resolver;
     private final InstantSource clock;
 
-    DenylistEndpoints(LiveRules rules, ClusterRules cluster, InstantSource clock) {
+    DenylistEndpoints(LiveRules rules, ClusterRules cluster, Part<ContentResolver> resolver, InstantSource clock) {
+        this.resolver = resolver;
         this.rules = rules;
         this.cluster = cluster;
         this.clock = clock;
@@ -54,8 +60,8 @@ final class DenylistEndpoints {
     List<Endpoint> all() {
         Parameter given = Parameter.query(
                         "rule",
-                        ApiSchema.arrayOf(ApiSchema.STRING),
-                        "A CID, or a rule such as /ipfs/CID/path, /ipfs/CID/path*, /ipns/NAME or //HASH")
+                        ApiSchema.arrayOf(ApiSchema.REFERENCE),
+                        "A CID, a URL, the name of a pin or a site, or a rule such as /ipfs/CID/path, /ipfs/CID/path*, /ipns/NAME or //HASH")
                 .asRequired();
         Supplier<Payload> message = Documents.json(CommandResult.class);
         return List.of(
@@ -85,7 +91,10 @@ final class DenylistEndpoints {
                                 "/denylist/check",
                                 "Shows which rule applies to a CID or a path on this peer")
                         .tag("denylist")
-                        .parameters(Parameter.query("path", ApiSchema.STRING, "A CID, or an /ipfs/ or /ipns/ path")
+                        .parameters(Parameter.query(
+                                        "path",
+                                        ApiSchema.REFERENCE,
+                                        "A CID, a path, a URL, or the name of a pin or a site")
                                 .asRequired())
                         .response(Documents.json(DenylistCheck.class))
                         .command(EndpointCommand.of("block check", "path").shownAs("{message}"))
@@ -138,7 +147,7 @@ final class DenylistEndpoints {
     }
 
     /** Checks all rules before any is written. */
-    private static Map<String, DenyRule> parse(EndpointCall call) {
+    private Map<String, DenyRule> parse(EndpointCall call) {
         Map<String, DenyRule> parsed = new LinkedHashMap<>();
         for (String given : call.texts("rule")) {
             if (given.length() > MAX_RULE_CHARS) {
@@ -147,8 +156,8 @@ final class DenylistEndpoints {
             if (given.startsWith("!")) {
                 throw bad("the cluster's rules cannot have exceptions, such as " + given + "; block narrower paths");
             }
-            String text = asPath(given).replace(" ", "%20");
             try {
+                String text = asRule(given.strip(), call);
                 if (text.chars().anyMatch(Character::isISOControl)) {
                     throw new IllegalArgumentException("it has a control character");
                 }
@@ -165,13 +174,29 @@ final class DenylistEndpoints {
         return parsed;
     }
 
-    private static String asPath(String given) {
-        String text = given.strip().replaceFirst("^(ip[fn]s)://", "/$1/");
-        return text.startsWith("/") ? text : "/ipfs/" + text;
+    /** A text that begins with a slash or a CID has the syntax of a rule already, in which paths are percent-encoded. */
+    private String asRule(String given, EndpointCall call) {
+        if (given.startsWith("/")
+                || ContentReferences.parseExplicit(given.split("/", 2)[0]).isPresent()) {
+            return (given.startsWith("/") ? given : "/ipfs/" + given).replace(" ", "%20");
+        }
+        IpfsPath path = resolve(given, call);
+        String rule = path.namespace().prefix()
+                + path.rootText()
+                + UrlText.path(path.names()).replace("*", "%2A");
+        return given.endsWith("*") ? rule.replaceFirst("%2A$", "*") : rule;
+    }
+
+    /** Only names need the resolver, so a CID can be blocked while its bundle is stopped. */
+    private IpfsPath resolve(String reference, EndpointCall call) {
+        return ContentReferences.parseExplicit(reference)
+                .orElseGet(() -> resolver.get()
+                        .resolve(reference, call.exchange().caller())
+                        .path());
     }
 
     private DenylistCheck check(EndpointCall call) {
-        IpfsPath path = IpfsPath.parse(asPath(call.text("path")));
+        IpfsPath path = resolve(call.text("path").strip(), call);
         RuleSet.Match match = rules.reload().match(path);
         if (match == null) {
             return new DenylistCheck(false, path + " matches no rule");

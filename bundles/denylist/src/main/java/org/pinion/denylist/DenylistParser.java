@@ -15,27 +15,23 @@ package org.pinion.denylist;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.text.LineReader;
+import org.pinion.common.text.TextDecoder;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Reads a denylist file. It accepts byte order marks, UTF-16, Windows line ends and a last line without an end. A broken line
- * is reported and skipped. For one thread.
+ * Reads a denylist file. A broken line is reported and skipped. For one thread.
  *
  * @spec https://specs.ipfs.tech/compact-denylist-format/ "File syntax"
  */
@@ -43,12 +39,14 @@ final class DenylistParser {
     private static final int MAX_HEADER_CHARS = 1 << 20;
     private static final int MAX_LINE_CHARS = 2 << 20;
     private static final int MAX_FAULTS = 10;
-    private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
+    private static final Pattern MARKUP = Pattern.compile("<[!?a-zA-Z]");
 
     private final Path file;
     private final RuleTable rules = new RuleTable();
     private final List<String> faults = new ArrayList<>();
     private int faultCount;
+    /** Single lines of a web page or a binary file can look like rules. */
+    private boolean isOtherFormat;
 
     private DenylistParser(Path file) {
         this.file = file;
@@ -57,32 +55,47 @@ final class DenylistParser {
     /**
      * Reads a file.
      *
-     * @param earlier the version whose rules are kept if the file cannot be read or its header is invalid
+     * @param earlier gives the rules that are kept if the file cannot be read, has an invalid header or is no denylist
      */
-    static RuleList read(Path file, @Nullable RuleList earlier) {
+    static RuleList read(Path file, Supplier<RuleTable> earlier) {
         DenylistParser parser = new DenylistParser(file);
         try {
             parser.readRules(parser.readHeader());
-            return new RuleList(file.toString(), parser.rules, parser.faults, parser.faultCount);
+            return parser.result(earlier);
         } catch (IOException e) {
             String reason = e instanceof AccessDeniedException ? "permission denied" : e.toString();
-            return RuleList.unreadable(file.toString(), earlier, file + " cannot be read: " + reason);
+            return RuleList.unreadable(file.toString(), earlier.get(), file + " cannot be read: " + reason);
         } catch (IllegalArgumentException e) {
-            return RuleList.unreadable(file.toString(), earlier, String.valueOf(e.getMessage()));
+            return RuleList.unreadable(file.toString(), earlier.get(), String.valueOf(e.getMessage()));
         }
     }
 
+    private RuleList result(Supplier<RuleTable> earlier) {
+        if (faultCount > 0 && (rules.size() == 0 || isOtherFormat)) {
+            RuleTable kept = earlier.get();
+            if (kept.size() > 0) {
+                return RuleList.unreadable(file.toString(), kept, faults.get(0) + "; the file is not a denylist");
+            }
+        }
+        return new RuleList(file.toString(), rules, faults, faultCount, false);
+    }
+
     /** Checks the header, and returns its number of lines; 0 if there is none. */
-    private int readHeader() throws IOException {
+    private long readHeader() throws IOException {
         StringBuilder header = new StringBuilder();
-        try (Lines lines = new Lines(file)) {
-            for (String line = lines.next(); line != null && header.length() < MAX_HEADER_CHARS; line = lines.next()) {
+        try (InputStream in = Files.newInputStream(file)) {
+            LineReader lines = new LineReader(new TextDecoder(in, null), MAX_LINE_CHARS);
+            for (LineReader.Line line = lines.nextLine();
+                    line != null && header.length() < MAX_HEADER_CHARS;
+                    line = lines.nextLine()) {
                 // YAML documents often begin with the separator too.
-                if (line.stripTrailing().equals("---") && lines.number > 1) {
+                if (line.text().startsWith("---")
+                        && LineReader.strip(line.text()).equals("---")
+                        && line.number() > 1) {
                     checkHeader(header.toString());
-                    return lines.number;
+                    return line.number();
                 }
-                header.append(line).append('\n');
+                header.append(line.text()).append('\n');
             }
         }
         return header.indexOf("---") == 0 ? 1 : 0;
@@ -112,97 +125,64 @@ final class DenylistParser {
         }
     }
 
-    private void readRules(int headerLines) throws IOException {
-        try (Lines lines = new Lines(file)) {
-            for (String line = lines.next(); line != null; line = lines.next()) {
-                String text = line.strip();
-                if (lines.number <= headerLines || text.isEmpty() || text.startsWith("#")) {
+    private void readRules(long headerLines) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            TextDecoder decoder = new TextDecoder(in, null);
+            isOtherFormat = decoder.binaryFormat() != null;
+            LineReader lines = new LineReader(decoder, MAX_LINE_CHARS);
+            for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
+                String text = LineReader.strip(line.text());
+                int number = (int) Math.min(line.number(), Integer.MAX_VALUE);
+                if (number <= headerLines || text.isEmpty() || text.startsWith("#")) {
                     continue;
                 }
                 if (rules.size() == RuleTable.MAX_RULES) {
-                    fault(lines.number, "a file can have " + RuleTable.MAX_RULES + " rules; the rest is ignored");
+                    fault(number, "a file can have " + RuleTable.MAX_RULES + " rules; the rest is ignored");
                     return;
                 }
-                if (line.length() >= MAX_LINE_CHARS) {
-                    fault(lines.number, "the line is longer than 2 MiB");
+                isOtherFormat |= rules.size() == 0 && MARKUP.matcher(text).lookingAt();
+                if (line.isTooLong()) {
+                    fault(number, "the line is longer than 2 MiB");
                 } else {
-                    readRule(text, lines.number);
+                    readRule(text, number, decoder.hasFallenBack());
                 }
+            }
+            if (isOtherFormat && faultCount == 0 && rules.size() == 0) {
+                fault(1, "it is " + decoder.binaryFormat());
             }
         }
     }
 
-    private void readRule(String text, int line) {
-        String[] fields = text.indexOf(' ') < 0 && text.indexOf('\t') < 0 ? new String[] {text} : BLANKS.split(text, 3);
+    private void readRule(String text, int line, boolean isEncodingGuessed) {
+        List<String> words = LineReader.words(text);
+        boolean endsWell = words.size() == 1 || words.get(1).chars().anyMatch(c -> c == ':' || c == '=' || c == '#');
         try {
-            if (fields[0].indexOf('\uFFFD') >= 0) {
-                throw new IllegalArgumentException("the line is not UTF-8; save the file in that encoding");
+            DenyRule rule = DenyRule.parse(words.get(0));
+            // A no-break space can also belong to a file's name, as it does in the screenshots of macOS.
+            String unbroken = rule.path().isEmpty()
+                    ? words.get(0)
+                    : text.replace('\t', ' ').split(" ", 2)[0];
+            boolean continues = !unbroken.equals(words.get(0));
+            if (endsWell || !continues) {
+                rules.add(rule, line);
             }
-            rules.add(DenyRule.parse(fields[0]), line);
+            if (continues) {
+                rules.add(DenyRule.parse(unbroken), line);
+            } else if (!endsWell) {
+                fault(line, "the rule ends at the first space; write a space in a path as %20, and a comment after #");
+            }
+            if (isEncodingGuessed && words.get(0).chars().anyMatch(c -> c > '~')) {
+                fault(line, "the file is not UTF-8, so this path was read as Windows-1252; save the file as UTF-8");
+            }
         } catch (IllegalArgumentException e) {
             // The line is not quoted, because problems are shown to users who may not read the list.
             fault(line, String.valueOf(e.getMessage()));
-            return;
-        }
-        if (fields.length > 1 && fields[1].chars().noneMatch(c -> c == ':' || c == '=' || c == '#')) {
-            fault(line, "the rule ends at the first space; write a space in a path as %20, and a comment after #");
         }
     }
 
     private void fault(int line, String reason) {
         if (faultCount++ < MAX_FAULTS) {
             faults.add(file + ":" + line + ": " + reason);
-        }
-    }
-
-    /** The lines of a file, each cut to {@link #MAX_LINE_CHARS}, which {@code BufferedReader} cannot do. */
-    private static final class Lines implements AutoCloseable {
-        private final Reader reader;
-        private final char[] buffer = new char[8192];
-        private final StringBuilder line = new StringBuilder();
-        private int position;
-        private int end;
-        private boolean afterReturn;
-        private int number;
-
-        Lines(Path file) throws IOException {
-            byte[] start;
-            try (InputStream in = Files.newInputStream(file)) {
-                start = in.readNBytes(2);
-            }
-            boolean isUtf16 = Set.of("fffe", "feff").contains(HexFormat.of().formatHex(start));
-            reader = new InputStreamReader(
-                    Files.newInputStream(file), isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        }
-
-        /** Returns null at the end of the file. */
-        @Nullable
-        String next() throws IOException {
-            line.setLength(0);
-            while (position < end || fill()) {
-                char c = buffer[position++];
-                boolean skipped = (c == '\n' && afterReturn) || c == '\uFEFF';
-                afterReturn = c == '\r';
-                if (!skipped && (c == '\n' || c == '\r')) {
-                    number++;
-                    return line.toString();
-                } else if (!skipped && line.length() < MAX_LINE_CHARS) {
-                    line.append(c);
-                }
-            }
-            number++;
-            return line.isEmpty() ? null : line.toString();
-        }
-
-        private boolean fill() throws IOException {
-            position = 0;
-            end = reader.read(buffer);
-            return end > 0;
-        }
-
-        @Override
-        public void close() throws IOException {
-            reader.close();
         }
     }
 }

@@ -29,6 +29,7 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guard;
 import org.pinion.toolkit.internal.GuardFiles;
@@ -49,8 +50,11 @@ public final class DenylistService implements Denylist, EndpointProvider, Proble
     public DenylistService(BundleContext context, @Reference PeerFolder folder, @Reference Executors executors) {
         parts = new Parts(context);
         ClusterRules cluster = new ClusterRules(parts, executors, folder.own().resolve(GuardFiles.CLUSTER_RULES));
-        rules = new LiveRules(new DenylistFiles(DenylistFiles.usualFolders(folder.root())), cluster, parts, executors);
-        endpoints = new DenylistEndpoints(rules, cluster, executors.clock());
+        DenylistFiles files = new DenylistFiles(
+                DenylistFiles.usualFolders(folder.root()),
+                new DenylistCopies(folder.own().resolve("denylist-copies")));
+        rules = new LiveRules(files, cluster, parts, executors);
+        endpoints = new DenylistEndpoints(rules, cluster, parts.of(ContentResolver.class), executors.clock());
         parts.provide(Guard.class, rules);
     }
 

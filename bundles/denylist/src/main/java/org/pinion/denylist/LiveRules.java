@@ -73,7 +73,7 @@ final class LiveRules implements Guard {
         nextLookNanos = new AtomicLong(executors.nanoTime());
         faultySince = executors.clock().instant();
         clusterList = cluster.readCopy();
-        publish();
+        reload();
         job = Job.define("denylist.rules", JobScope.EVERY_PEER, parts, executors)
                 .build(this::step);
         cluster.follow(() -> {
@@ -160,13 +160,14 @@ final class LiveRules implements Guard {
             reading = false;
             done.complete(true);
         }
-        if (readsRecords || copyFailure != null) {
-            try {
+        try {
+            if (readsRecords || (recordsRead && copyFailure != null)) {
                 cluster.writeCopy();
-                copyFailure = null;
-            } catch (ClusterException e) {
-                copyFailure = e;
             }
+            files.writeCopies();
+            copyFailure = null;
+        } catch (ClusterException e) {
+            copyFailure = e;
         }
         return rules;
     }

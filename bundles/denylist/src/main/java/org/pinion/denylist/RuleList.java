@@ -14,7 +14,6 @@
 package org.pinion.denylist;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One denylist as it was read.
@@ -22,19 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param source the file's path, or {@value ClusterRules#SOURCE}
  * @param faults the first mistakes, each with the source and the line
  * @param faultCount the number of all mistakes
+ * @param isFallback whether the rules are those of an earlier version
  */
-record RuleList(String source, RuleTable rules, List<String> faults, int faultCount) {
+record RuleList(String source, RuleTable rules, List<String> faults, int faultCount, boolean isFallback) {
     RuleList {
         faults = List.copyOf(faults);
     }
 
     /** A list that could not be read, and keeps the rules of its earlier version if it had one. */
-    static RuleList unreadable(String source, @Nullable RuleList earlier, String reason) {
-        boolean keeps = earlier != null && earlier.rules.size() > 0;
-        return new RuleList(
-                source,
-                earlier == null ? new RuleTable() : earlier.rules,
-                List.of(reason + (keeps ? "; the rules that it had before still apply" : "; none of its rules apply")),
-                1);
+    static RuleList unreadable(String source, RuleTable earlier, String reason) {
+        String effect = earlier.size() > 0 ? "; the rules that it had before still apply" : "; none of its rules apply";
+        return new RuleList(source, earlier, List.of(reason + effect), 1, true);
     }
 }

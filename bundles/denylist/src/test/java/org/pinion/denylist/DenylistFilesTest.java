@@ -58,7 +58,11 @@ class DenylistFilesTest {
     }
 
     private LiveRules start() {
-        return new LiveRules(new DenylistFiles(List.of(folder)), cluster(), new Parts(services.context()), executors);
+        return new LiveRules(
+                new DenylistFiles(List.of(folder), new DenylistCopies(folder.resolve(".copies"))),
+                cluster(),
+                new Parts(services.context()),
+                executors);
     }
 
     private RuleSet current(LiveRules rules) {
@@ -212,5 +216,71 @@ class DenylistFilesTest {
         Files.delete(obstacle);
         executors.advance(Duration.ofMinutes(1));
         assertThat(folder.resolve(".copy")).hasContent(rule);
+    }
+
+    @Test
+    void listsInSubfoldersApplyInTheOrderOfTheirPaths() throws IOException {
+        LiveRules rules = start();
+        Path deep = Files.createDirectories(folder.resolve("notices/2026"));
+        Files.createSymbolicLink(deep.resolve("loop"), folder);
+        Files.writeString(deep.resolve("z.deny"), fill("/ipfs/$A;/ipfs/$B"));
+        Files.writeString(folder.resolve("notices.deny"), fill("!/ipfs/$B"));
+        Files.writeString(Files.createDirectory(folder.resolve(".git")).resolve("old.deny"), fill("/ipfs/$B"));
+
+        assertThat(List.of(A, B)).filteredOn(current(rules)::blocks).containsExactly(A);
+        assertThat(current(rules).lists())
+                .hasSize(2)
+                .allMatch(list -> list.faults().isEmpty());
+
+        Files.delete(deep.resolve("z.deny"));
+        assertThat(current(rules).blocks(A)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<html><body>502 Bad Gateway</body></html>",
+                "<!DOCTYPE html>;<img;/>;Cannot load;/ipfs/$B",
+                "{\"error\":\"rate limit\"}",
+                "404: Not Found",
+                "PK\3\4;/x",
+                "\0\0\0\0\0\0\0\0\0\0\0\0",
+                "version: 2;---"
+            })
+    void anErrorPageOverAListKeepsItsRulesAlsoAfterARestart(String page) throws IOException {
+        Path file = Files.writeString(folder.resolve("a.deny"), fill("/ipfs/$A"));
+        LiveRules running = start();
+        Files.writeString(file, fill(page));
+
+        for (RuleSet rules : List.of(current(running), current(start()), current(start()))) {
+            assertThat(List.of(A, B)).filteredOn(rules::blocks).containsExactly(A);
+            assertThat(rules.lists().get(0).faults()).singleElement().asString().contains("a.deny:1", "still apply");
+        }
+        assertThat(List.of(A, B)).filteredOn(read("/ipfs/$B")::blocks).containsExactly(B);
+    }
+
+    @Test
+    void rulesReturnAfterATruncationButNotAfterTheirRemoval() throws IOException {
+        read("/ipfs/$A");
+        assertThat(read("").isEmpty()).isTrue();
+        assertThat(read("Bad Gateway").blocks(A)).isTrue();
+
+        read("# lifted");
+        assertThat(read("Bad Gateway").isEmpty()).isTrue();
+
+        read("/ipfs/$A");
+        Files.delete(folder.resolve("a.deny"));
+        start();
+        assertThat(read("Bad Gateway").isEmpty()).isTrue();
+    }
+
+    @Test
+    void aNoBreakSpaceIsABlankExceptInsideAName() throws IOException {
+        RuleSet rules = read("\u00a0/ipfs/$A\u00a0# note;/ipfs/$B/a\u00a0hint=1;/ipfs/$B/9.41\u202fAM.png\u00a0");
+
+        assertThat(List.of("/ipfs/$A", "/ipfs/$B/a", "/ipfs/$B/9.41\u202fAM.png"))
+                .allMatch(path -> blocks(rules, path));
+        assertThat(blocks(rules, "/ipfs/$B/9.41")).isFalse();
+        assertThat(rules.lists().get(0).faults()).isEmpty();
     }
 }

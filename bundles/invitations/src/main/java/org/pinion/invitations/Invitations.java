@@ -128,7 +128,7 @@ public final class Invitations implements EndpointProvider {
                                 "/invited-peers/{peer}",
                                 "Withdraws, on all peers, the trust in a peer that was invited or admitted (crdt)")
                         .tag(TAG)
-                        .parameters(Parameter.path("peer", "The peer's ID"))
+                        .parameters(Parameter.path("peer", ApiSchema.PEER, "The peer's name or ID"))
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("peers distrust", "peer").shownAs("{message}"))
                         .json(call -> distrust(call.text("peer"))));

@@ -21,6 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.text.LineReader;
+import org.pinion.ipld.dag.path.ContentReferences;
 
 /**
  * The separator and the columns of a CSV list.
@@ -41,8 +43,8 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
     }
 
     /** The separators that a list with these first lines may have. */
-    private static String separators(List<ListText.Line> preamble, String undeclared) {
-        for (ListText.Line line : preamble) {
+    private static String separators(List<LineReader.Line> preamble, String undeclared) {
+        for (LineReader.Line line : preamble) {
             Matcher declared = DECLARATION.matcher(line.text());
             if (declared.matches() && !declared.group(1).equals("\"")) {
                 return declared.group(1);
@@ -58,7 +60,7 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
      * @param row that line; empty if there is none
      * @return null if the list is not a table
      */
-    static @Nullable CsvLayout of(List<ListText.Line> preamble, String row) {
+    static @Nullable CsvLayout of(List<LineReader.Line> preamble, String row) {
         CsvLayout named = withCidHeading(preamble, row);
         if (named != null && (row.isEmpty() || isReference(split(row, named.separator), named.cidColumn))) {
             return named;
@@ -70,7 +72,7 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
     }
 
     /** The last line with a heading for CIDs, because a title such as "CIDs" can precede it. */
-    private static @Nullable CsvLayout withCidHeading(List<ListText.Line> preamble, String row) {
+    private static @Nullable CsvLayout withCidHeading(List<LineReader.Line> preamble, String row) {
         String separators = separators(preamble, USUAL_SEPARATORS + RARE_SEPARATORS);
         for (int i = preamble.size() - 1; i >= 0; i--) {
             CsvLayout best = null;
@@ -80,7 +82,9 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
                 int column = cidHeading(headings, cells);
                 // A title such as "CID list" also splits at a rare separator, so the row has to confirm that one.
                 boolean isPlausible = RARE_SEPARATORS.indexOf(separator) < 0
-                        || (headings.size() == cells.size() && isReference(cells, column) && !TextLines.isPinLs(row));
+                        || (headings.size() == cells.size()
+                                && isReference(cells, column)
+                                && !TextLines.isCommandOutput(row));
                 if (column >= 0
                         && isPlausible
                         && (best == null || (headings.size() > best.headings.size() && separator != ' '))) {
@@ -110,15 +114,18 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
                 .orElse(-1);
     }
 
-    private static @Nullable CsvLayout byContent(List<ListText.Line> preamble, String row) {
-        if (TextLines.isPinLs(TextLines.strip(row))) {
+    private static @Nullable CsvLayout byContent(List<LineReader.Line> preamble, String row) {
+        boolean hasTabbedHeadings = !preamble.isEmpty()
+                && row.contains("\t")
+                && preamble.get(preamble.size() - 1).text().contains("\t");
+        if (!hasTabbedHeadings && TextLines.isCommandOutput(LineReader.strip(row))) {
             return null;
         }
         for (char separator : separators(preamble, USUAL_SEPARATORS).toCharArray()) {
             List<String> cells = split(row, separator);
             int column = firstReference(cells);
             if (column >= 0 && cells.size() > 1) {
-                ListText.Line last = preamble.isEmpty() ? null : preamble.get(preamble.size() - 1);
+                LineReader.Line last = preamble.isEmpty() ? null : preamble.get(preamble.size() - 1);
                 List<String> headings = last == null ? List.of() : split(last.text(), separator);
                 // A row with a mistyped CID is a bad row, not a row of headings.
                 return last != null
@@ -137,7 +144,7 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
     }
 
     /** Whether a line has a cell that is a reference to content, with any separator. */
-    static boolean hasReference(List<ListText.Line> preamble, String line) {
+    static boolean hasReference(List<LineReader.Line> preamble, String line) {
         return (line.indexOf('/') >= 0 || ContentReferences.resemblesCid(line))
                 && separators(preamble, USUAL_SEPARATORS + RARE_SEPARATORS.strip())
                         .chars()

@@ -20,12 +20,15 @@ import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import de.siegmar.fastcsv.reader.FieldModifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.text.LineReader;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.lists.Finding.Role;
 
 /** Reads the rows of a CSV list whose layout is known. Not thread-safe. */
 final class CsvRows {
@@ -36,35 +39,32 @@ final class CsvRows {
     private static final FieldModifier STRIP_UNQUOTED = new FieldModifier() {
         @Override
         public String modify(long line, int column, boolean quoted, String cell) {
-            return quoted ? cell : TextLines.strip(cell);
+            return quoted ? cell : LineReader.strip(cell);
         }
     };
 
     private final CsvLayout layout;
-    private final InstantSource clock;
-    private final Set<String> notes;
+    private final ItemSelector items;
     private final List<ListField.@Nullable Heading> fields = new ArrayList<>();
+    /** The columns that have no meaning, and have had no reference so far. */
+    private final BitSet ignored = new BitSet();
+    /** Whether a heading says which column has the CIDs. */
+    private final boolean hasCidHeading;
+    /** Whether a row has had other content in a second column. */
+    private boolean hasRivalColumn;
 
-    /** Creates a reader, which adds to the notes what it leaves unread. */
-    CsvRows(CsvLayout layout, InstantSource clock, Set<String> notes) {
+    CsvRows(CsvLayout layout, ItemSelector items) {
         this.layout = layout;
-        this.clock = clock;
-        this.notes = notes;
-        List<String> ignored = new ArrayList<>();
+        this.items = items;
         for (String text : layout.headings()) {
             ListField.Heading heading = ListField.of(text);
+            boolean isOwn = fields.size() == layout.cidColumn();
             boolean isOther = heading == null || heading.field() == ListField.CID;
-            if (isOther
-                    && fields.size() != layout.cidColumn()
-                    && !text.isBlank()
-                    && ignored.size() < MAX_LISTED_COLUMNS) {
-                ignored.add(ContentReferences.quote(text));
-            }
-            fields.add(isOther ? null : heading);
+            ignored.set(fields.size(), isOther && !isOwn && !text.isBlank());
+            fields.add(isOther || isOwn ? null : heading);
         }
-        if (!ignored.isEmpty()) {
-            notes.add("ignored columns: " + String.join(", ", ignored));
-        }
+        hasCidHeading =
+                !fields.isEmpty() && ListField.CID.isNamedBy(layout.headings().get(layout.cidColumn()));
     }
 
     static CsvReader.CsvReaderBuilder parser(char separator, boolean isPadded) {
@@ -75,20 +75,20 @@ final class CsvRows {
                 // FastCSV has either of these tolerances, but not both.
                 .trimWhitespacesAroundQuotes(isPadded)
                 .allowExtraCharsAfterClosingQuote(!isPadded)
-                .maxBufferSize(4 * ListText.MAX_LINE_CHARS);
+                .maxBufferSize(4 * LineReader.MAX_LINE_CHARS);
     }
 
     static CsvRecordHandler handler() {
         return CsvRecordHandler.builder()
                 .maxFields(MAX_COLUMNS)
-                .maxFieldSize(4 * ListText.MAX_LINE_CHARS)
-                .maxRecordSize(4 * ListText.MAX_LINE_CHARS)
+                .maxFieldSize(4 * LineReader.MAX_LINE_CHARS)
+                .maxRecordSize(4 * LineReader.MAX_LINE_CHARS)
                 .fieldModifier(STRIP_UNQUOTED)
                 .build();
     }
 
     /** Reads the rest of the text. */
-    void read(ListText text, Consumer<ListItem> listener) throws IOException {
+    void read(LineReader text) throws IOException {
         long offset = text.lineCount();
         long nextLine = offset + 1;
         try (CsvReader<CsvRecord> rows = parser(layout.separator(), layout.isPadded())
@@ -99,7 +99,7 @@ final class CsvRows {
                 List<String> cells = row.getFields();
                 nextLine = line + 1 + lineBreaks(cells);
                 if (!isFiller(cells)) {
-                    listener.accept(item(line, nextLine - 1, cells));
+                    row(line, nextLine - 1, cells);
                 }
             }
         } catch (UncheckedIOException e) {
@@ -109,8 +109,15 @@ final class CsvRows {
             if (e.getCause() instanceof RuntimeException cause && !(cause instanceof CsvParseException)) {
                 throw cause;
             }
-            listener.accept(new ListItem.Invalid(
-                    nextLine, "the row is too long, or a quotation mark is misplaced" + PinListReader.REST_NOT_READ));
+            items.invalid(
+                    nextLine, "the row is too long, or a quotation mark is misplaced" + PinListReader.REST_NOT_READ);
+        }
+        if (!ignored.isEmpty()) {
+            items.note(ignored.stream()
+                    .limit(MAX_LISTED_COLUMNS)
+                    .mapToObj(
+                            column -> ContentReferences.quote(layout.headings().get(column)))
+                    .collect(Collectors.joining(", ", "ignored columns: ", "")));
         }
     }
 
@@ -131,58 +138,100 @@ final class CsvRows {
                         && !CsvLayout.isReference(cells, layout.cidColumn())
                         && cells.size() <= Math.max(1, layout.cidColumn()))
                 || (cells.size() == fields.size()
+                        && (!cells.get(layout.cidColumn()).isEmpty() || cells.equals(layout.headings()))
                         && cells.get(layout.cidColumn())
                                 .replace("\ufeff", "")
                                 .equals(layout.headings().get(layout.cidColumn())));
     }
 
-    private ListItem item(long line, long lastLine, List<String> cells) {
+    private void row(long line, long lastLine, List<String> cells) {
         if (lastLine > line && swallowsRows(cells)) {
-            return new ListItem.Invalid(
+            items.invalid(
                     line,
                     "a quotation mark is not closed, so the rows from here to line " + lastLine + " were not read");
+        } else if (cells.stream().mapToInt(String::length).sum() > LineReader.MAX_LINE_CHARS) {
+            items.invalid(line, PinListReader.tooLong("row"));
+        } else {
+            findings(line, cells, fields.isEmpty() ? withoutHeadings(cells) : options(cells))
+                    .forEach(items::accept);
         }
-        if (cells.stream().mapToInt(String::length).sum() > ListText.MAX_LINE_CHARS) {
-            return PinListReader.tooLong(line, "row");
+    }
+
+    private List<Finding> findings(long line, List<String> cells, ListRecord record) {
+        int cidColumn = layout.cidColumn();
+        String cell = cidColumn < cells.size() ? cells.get(cidColumn) : "";
+        ListedReference own = cell.isBlank()
+                ? new ListedReference(cell, null, "the row has no CID in column " + (cidColumn + 1))
+                : ListedReference.of(cell);
+        List<Finding> found = new ArrayList<>();
+        for (int column = 0; column < cells.size(); column++) {
+            if (column == cidColumn) {
+                continue;
+            }
+            for (ListedReference other : items.references(field(column), cells.get(column))) {
+                ignored.clear(column);
+                found.add(new Finding(line, field(column), other, record, Role.EXTRA)
+                        .beside(own, column < fields.size() ? fields.get(column) : null, record.describesPin()));
+            }
         }
-        if (cells.size() <= layout.cidColumn() || cells.get(layout.cidColumn()).isBlank()) {
-            return new ListItem.Invalid(line, "the row has no CID in column " + (layout.cidColumn() + 1));
+        boolean hasExtras = found.stream().anyMatch(other -> other.role() == Role.EXTRA);
+        hasRivalColumn |= hasExtras;
+        List<ListedReference> inCell =
+                own.path() == null || cell.contains("/") ? ListedReference.findAll(cell) : List.of();
+        if (inCell.size() > 1 || (own.path() == null && !inCell.isEmpty())) {
+            inCell.forEach(one -> found.add(new Finding(line, field(cidColumn), one, record, Role.EXTRA)));
+        } else if (!cell.isBlank() || !hasExtras) {
+            Role role = hasCidHeading || !hasRivalColumn ? Role.LISTED : Role.GUESSED;
+            found.add(
+                    0,
+                    new Finding(
+                            line, field(cidColumn), own, record, hasExtras && fields.isEmpty() ? Role.EXTRA : role));
         }
-        ListRecord record = new ListRecord(false);
-        record.put("cid", ListField.of("cid"), cells.get(layout.cidColumn()));
-        if (fields.isEmpty()) {
-            return withoutHeadings(line, cells, record);
-        }
+        return found;
+    }
+
+    /** A column whose heading is missing or repeated has its number. */
+    private List<String> field(int column) {
+        String heading = column < fields.size() ? layout.headings().get(column) : "";
+        return List.of(
+                heading.isBlank() || layout.headings().indexOf(heading) < column
+                        ? Integer.toString(column + 1)
+                        : heading);
+    }
+
+    private ListRecord options(List<String> cells) {
+        ListRecord record = new ListRecord();
         for (int column = 0; column < cells.size(); column++) {
             if (cells.get(column).isEmpty()) {
                 continue;
             }
-            if (column >= fields.size()) {
-                return new ListItem.Invalid(
-                        line,
+            if (column < fields.size()) {
+                record.put(layout.headings().get(column), fields.get(column), PinCsv.unescape(cells.get(column)));
+            } else {
+                record.refuse(
                         "the row has more cells than the " + fields.size() + " headings; put a value that contains "
                                 + ContentReferences.quote(String.valueOf(layout.separator())) + " in double quotes");
             }
-            record.put(layout.headings().get(column), fields.get(column), PinCsv.unescape(cells.get(column)));
         }
-        return record.toItem(line, clock.instant(), false);
+        return record;
     }
 
-    /** Only a single other cell is taken for the name. */
-    private ListItem withoutHeadings(long line, List<String> cells, ListRecord record) {
-        List<String> others = new ArrayList<>(cells);
-        others.remove(layout.cidColumn());
-        others.removeIf(String::isBlank);
-        if (others.stream()
-                .anyMatch(cell -> ContentReferences.resemblesCid(cell) && ContentReferences.isReference(cell))) {
-            return TextLines.severalCids(line);
-        }
+    /** Only a single other cell, apart from a status, is taken for the name. */
+    private ListRecord withoutHeadings(List<String> cells) {
+        List<String> others = IntStream.range(0, cells.size())
+                .filter(column -> column != layout.cidColumn())
+                .mapToObj(cells::get)
+                .filter(cell -> cells.size() < 3
+                        || !TextLines.REMOTE_STATUS.matcher(cell).matches())
+                .filter(cell -> !cell.isBlank() && !ListedReference.isWhole(ListedReference.findAll(cell), cell))
+                .toList();
+        ListRecord record = new ListRecord();
         if (others.size() == 1) {
-            record.put("name", ListField.of("name"), PinCsv.unescape(others.get(0)));
+            record.nameIfAbsent(PinCsv.unescape(others.get(0)));
         } else if (others.size() > 1) {
-            notes.add("rows with several cells beside the CID got no name; add a row of headings such as cid,name");
+            items.note("rows with several cells beside the CID got no name; add a row of headings such as cid,name");
         }
-        return record.toItem(line, clock.instant(), false);
+        return record;
     }
 
     /** Whether a cell with line breaks contains what would be a row of its own. */

@@ -36,8 +36,13 @@ enum ListField {
     METADATA("metadata meta keyvalues"),
     PIN_UPDATE("pinupdate"),
     ORIGINS("origins"),
-    /** Columns of Pinion's export that the cluster decides itself. */
-    DERIVED("created allocations");
+    /** When a pinning service removed the pin. */
+    UNPINNED_AT("dateunpinned unpinnedat"),
+    STATUS("status"),
+    /** IDs of peers and requests, which can have the form of a CID. */
+    FOREIGN_ID("allocations delegates peer peers peerid peermap ipfspeerid requestid"),
+    /** A column of Pinion's export that the cluster decides itself. */
+    DERIVED("created");
 
     /**
      * A heading that is known.
@@ -67,18 +72,29 @@ enum ListField {
 
     /** The meaning of a heading or key; null if it has none. */
     static @Nullable Heading of(String text) {
+        Heading exact = HEADINGS.get(text);
+        return exact != null ? exact : HEADINGS.get(normalize(text));
+    }
+
+    /** The letters and digits of a heading or key, in lower case. */
+    static String normalize(String text) {
         StringBuilder key = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             if (Character.isLetterOrDigit(text.charAt(i))) {
                 key.append(Character.toLowerCase(text.charAt(i)));
             }
         }
-        return HEADINGS.get(key.toString());
+        return key.toString();
     }
 
     /** Whether a heading or key names this field. */
     boolean isNamedBy(String text) {
         Heading heading = of(text);
         return heading != null && heading.field() == this;
+    }
+
+    /** Whether a CID in this field is something else than content to pin. */
+    boolean holdsIds() {
+        return this == FOREIGN_ID || this == USER_ALLOCATIONS || this == ORIGINS || this == PIN_UPDATE;
     }
 }

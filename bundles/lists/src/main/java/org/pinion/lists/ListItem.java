@@ -54,12 +54,40 @@ public sealed interface ListItem {
         }
     }
 
+    /** Why an item is not meant. */
+    enum SkipReason {
+        /** An indirect pin of {@code ipfs pin ls}: a block that another pin of the list covers. */
+        INDIRECT,
+        /** The export says that the pin was removed. */
+        UNPINNED,
+        /** Other fields were chosen. */
+        NOT_CHOSEN
+    }
+
     /**
-     * An indirect pin of {@code ipfs pin ls}: a block that another pin of the list covers.
+     * A CID that is certainly not meant.
      *
      * @param line the line, from 1
+     * @param reason why not
      */
-    record Indirect(long line) implements ListItem {}
+    record Skipped(long line, SkipReason reason) implements ListItem {}
+
+    /**
+     * A CID that may be meant, and is used only if its field is chosen.
+     *
+     * @param line the line, from 1
+     * @param path the content
+     * @param field its name for {@link ListSelection#fields}
+     */
+    record LeftOut(long line, IpfsPath path, String field) implements ListItem {}
+
+    /**
+     * Follows the items of a list that is only a part of an export.
+     *
+     * @param line the line on which the last page begins
+     * @param evidence a message for the user
+     */
+    record Incomplete(long line, String evidence) implements ListItem {}
 
     /**
      * A line that cannot be used.

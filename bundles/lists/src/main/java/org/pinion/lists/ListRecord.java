@@ -21,9 +21,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -34,7 +36,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.config.GoDuration;
 
 /**
- * The fields of a JSON object or a CSV row, from which it makes an item. A value is a string, a number, a boolean, a list or a
+ * The options in a JSON object or a CSV row, from which it makes items. A value is a string, a number, a boolean, a list or a
  * map. Not thread-safe.
  */
 final class ListRecord {
@@ -49,9 +51,46 @@ final class ListRecord {
     private int replicationMax;
     private String mode = "";
 
-    /** Creates a record. CSV has only strings, so its numbers, lists and objects are read from them. */
-    ListRecord(boolean isJson) {
+    private boolean isWholeLine;
+    private String cidKey = "";
+    private String refusal = "";
+    private boolean dropsMetadata;
+
+    /** Creates a record of text or CSV. Those have only strings, so numbers, lists and objects are read from them. */
+    ListRecord() {
+        this(false, false);
+    }
+
+    /** With {@code isWholeLine} it is a line in the JSON of the REST API, whose types are checked strictly. */
+    ListRecord(boolean isJson, boolean isWholeLine) {
         this.isJson = isJson;
+        this.isWholeLine = isWholeLine;
+    }
+
+    /** Sets what is known of a JSON object only at its end. */
+    void setCidKey(String key, boolean wholeLine) {
+        cidKey = key;
+        isWholeLine = wholeLine;
+    }
+
+    /** Makes every item of this record invalid. */
+    void refuse(String reason) {
+        refusal = reason;
+    }
+
+    void nameIfAbsent(String name) {
+        if (!name.isEmpty()) {
+            values.putIfAbsent(ListField.NAME, new Value("name", Integer.MAX_VALUE, name));
+        }
+    }
+
+    /** Takes the name and the state from an object of an unknown format, whose other keys can mean anything. */
+    void describeAs(ListRecord object) {
+        for (ListField field : List.of(ListField.NAME, ListField.STATUS, ListField.UNPINNED_AT)) {
+            if (!object.text(field).isEmpty()) {
+                values.put(field, object.values.get(field));
+            }
+        }
     }
 
     /** Sets a field, unless the heading is unknown or a preferred heading has set it. */
@@ -64,32 +103,39 @@ final class ListRecord {
         }
     }
 
-    boolean hasCid() {
-        return values.containsKey(ListField.CID);
+    private String text(ListField field) {
+        Value given = values.get(field);
+        return given != null && given.value instanceof String text ? text.strip() : "";
     }
 
-    /** Whether this is a pin in the JSON of the REST API, whose types are checked strictly. */
-    private boolean isPinJson() {
-        Value cid = values.get(ListField.CID);
-        return isJson && cid != null && cid.rank == 0;
+    /** Whether this is a pin as a cluster or an IPFS node lists it. */
+    boolean describesPin() {
+        return isWholeLine
+                || values.containsKey(ListField.REPLICATION_MIN)
+                || values.containsKey(ListField.FOREIGN_ID)
+                || text(ListField.TYPE).matches("recursive|direct|indirect.*");
+    }
+
+    /** Exports write "never" as nothing, as a word or as a zero time. */
+    boolean isUnpinned() {
+        String date = text(ListField.UNPINNED_AT);
+        return text(ListField.STATUS).equalsIgnoreCase("unpinned")
+                || (!date.isEmpty() && date.matches("(?!0001-|.*\\b1970\\b).*[1-9].*"));
     }
 
     /**
-     * Makes the item.
+     * Makes the item for one of the record's references.
      *
      * @param now the start of {@code expire_in}
-     * @param isWholeLine whether the record is all that its line has
+     * @param notes gets what is ignored
      */
-    ListItem toItem(long line, Instant now, boolean isWholeLine) {
-        Value cid = values.get(ListField.CID);
-        if (cid == null) {
-            return new ListItem.Invalid(line, "field cid is missing");
+    ListItem toItem(long line, ListedReference reference, Instant now, Set<String> notes) {
+        IpfsPath path = reference.path();
+        if (!refusal.isEmpty()) {
+            return new ListItem.Invalid(line, refusal);
         }
-        IpfsPath path;
-        try {
-            path = ContentReferences.parse(link(cid.value));
-        } catch (IllegalArgumentException e) {
-            return new ListItem.Invalid(line, (isJson ? "error decoding Cid: " : "") + e.getMessage());
+        if (path == null) {
+            return new ListItem.Invalid(line, (isJson ? "error decoding Cid: " : "") + reference.error());
         }
         for (Map.Entry<ListField, Value> field : values.entrySet()) {
             try {
@@ -102,21 +148,24 @@ final class ListRecord {
             }
         }
         if (mode.equals("indirect")) {
-            return new ListItem.Indirect(line);
+            return new ListItem.Skipped(line, ListItem.SkipReason.INDIRECT);
+        }
+        if (dropsMetadata) {
+            notes.add("lists and objects inside metadata were not stored");
         }
         options.replication(replicationMin, replicationMax).mode(PinMode.ofText(mode));
         Value type = values.get(ListField.TYPE);
-        boolean isOurs = isPinJson()
-                && path.rootText().equals(link(cid.value))
+        boolean isOurs = isWholeLine
+                && path.rootText().equals(reference.text())
                 && (type == null || type.value.equals("pin") || type.value.equals(""));
-        return new ListItem.Entry(line, path, options.build(), !mode.isEmpty(), isWholeLine && isOurs);
+        return new ListItem.Entry(line, path, options.build(), !mode.isEmpty(), isOurs);
     }
 
     private void read(ListField field, Value given, Instant now) {
         Object value = given.value;
         switch (field) {
-            case CID, DERIVED -> {}
-            case NAME -> options.name(isPinJson() && given.rank == 0 ? string(value) : scalar(value));
+            case CID, UNPINNED_AT, STATUS, FOREIGN_ID, DERIVED -> {}
+            case NAME -> options.name(isWholeLine && given.rank == 0 ? string(value) : scalar(value));
             case TYPE -> type(value);
             case MODE -> mode(string(value));
             case REPLICATION -> {
@@ -154,22 +203,32 @@ final class ListRecord {
     }
 
     private void metadata(Value given) {
+        // In lists of tokens, the metadata is content of its own.
+        if (given.value instanceof String text && ListedReference.isWhole(ListedReference.findAll(text), text)) {
+            return;
+        }
         Object value = !isJson && given.value instanceof String cell ? JsonLists.parseOrNull(cell) : given.value;
         if (!(value instanceof Map<?, ?> object)) {
             throw new IllegalArgumentException(
                     isJson ? "must be an object" : "must be a JSON object such as {\"key\":\"value\"}");
         }
-        Value cid = values.get(ListField.CID);
+
         // Pinata nests the name and the metadata in an object of that name.
-        if (cid != null && cid.key.equals("ipfs_pin_hash")) {
+        if (cidKey.equals("ipfs_pin_hash")) {
             if (object.get("name") instanceof String name) {
                 options.name(name);
             }
             object = object.get("keyvalues") instanceof Map<?, ?> pairs ? pairs : Map.of();
         }
-        boolean isStrict = isPinJson() && given.rank == 0;
+        boolean isStrict = isWholeLine && given.rank == 0;
         Map<String, String> metadata = new TreeMap<>();
-        object.forEach((key, item) -> metadata.put(key.toString(), isStrict ? string(item) : scalar(item)));
+        object.forEach((key, item) -> {
+            if (!isStrict && (item instanceof Map || item instanceof List)) {
+                dropsMetadata = true;
+            } else {
+                metadata.put(key.toString(), isStrict ? string(item) : scalar(item));
+            }
+        });
         options.metadata(metadata);
     }
 

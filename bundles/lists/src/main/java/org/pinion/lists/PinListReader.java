@@ -18,17 +18,19 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.text.LineReader;
+import org.pinion.common.text.TextDecoder;
+import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.http.PinParameters;
 
 /**
  * Reads a list of CIDs in bounded memory, and detects its encoding and format from its first lines: plain text with CIDs, paths
- * or URLs, the output of {@code pin ls}, CSV, JSON lines or a JSON document. A bad line is an item too, and reading continues
+ * or URLs, the output of IPFS commands, CSV, JSON lines or a JSON document. A bad line is an item too, and reading continues
  * after it wherever the format allows. Not thread-safe.
  */
 public final class PinListReader {
@@ -37,17 +39,14 @@ public final class PinListReader {
     private static final int MAX_PREAMBLE_LINES = 100;
     private static final Pattern JSON_ARRAY = Pattern.compile("\\[\\s*(?:[\\[{\"\\]].*)?", Pattern.DOTALL);
 
-    private final ListText text;
-    private final InstantSource clock;
-    private final Consumer<ListItem> listener;
+    private final LineReader text;
+    private final ItemSelector items;
     private final JsonLists json;
-    private final Set<String> notes = new LinkedHashSet<>();
 
-    private PinListReader(ListText text, InstantSource clock, Consumer<ListItem> listener) {
+    private PinListReader(LineReader text, ItemSelector items) {
         this.text = text;
-        this.clock = clock;
-        this.listener = listener;
-        this.json = new JsonLists(listener, clock);
+        this.items = items;
+        this.json = new JsonLists(items);
     }
 
     /**
@@ -57,31 +56,40 @@ public final class PinListReader {
      * @param in stays the caller's to close
      * @param charset the encoding of a list without a byte-order mark; null to detect it
      * @param clock for the field {@code expire_in}
-     * @return a few notes for the user about what was guessed or ignored
      * @throws IOException if the stream fails
      * @throws ClusterException {@code BAD_REQUEST}, before the first item, if the list is a binary file
      */
-    public static List<String> read(
-            InputStream in, @Nullable Charset charset, InstantSource clock, Consumer<ListItem> listener)
+    public static ListReport read(
+            InputStream in,
+            @Nullable Charset charset,
+            ListSelection selection,
+            InstantSource clock,
+            Consumer<ListItem> listener)
             throws IOException {
-        ListDecoder decoder = new ListDecoder(in, charset);
-        PinListReader reader = new PinListReader(new ListText(decoder), clock, listener);
+        TextDecoder decoder = new TextDecoder(in, charset);
+        String binary = decoder.binaryFormat();
+        if (binary != null) {
+            throw PinParameters.bad("the list is " + binary);
+        }
+        PinListReader reader =
+                new PinListReader(LineReader.withLookAhead(decoder), new ItemSelector(selection, clock, listener));
         reader.detectAndRead();
+        reader.json.finish();
         if (decoder.hasFallenBack()) {
-            reader.notes.add(
+            reader.items.note(
                     "the list is not UTF-8 and was read as Windows-1252; if names look wrong, give its charset");
         }
-        return List.copyOf(reader.notes);
+        return reader.items.finish();
     }
 
-    static ListItem tooLong(long line, String what) {
-        return new ListItem.Invalid(line, what + " is longer than " + ListText.MAX_LINE_CHARS + " characters");
+    static String tooLong(String what) {
+        return what + " is longer than " + LineReader.MAX_LINE_CHARS + " characters";
     }
 
     private void detectAndRead() throws IOException {
-        List<ListText.Line> preamble = new ArrayList<>();
-        for (ListText.Line line = lookAhead(); line != null; line = lookAhead()) {
-            String stripped = TextLines.strip(line.text());
+        List<LineReader.Line> preamble = new ArrayList<>();
+        for (LineReader.Line line = lookAhead(); line != null; line = lookAhead()) {
+            String stripped = LineReader.strip(line.text());
             if (stripped.startsWith("{") || JSON_ARRAY.matcher(stripped).matches()) {
                 readJson(line, stripped, preamble.stream().allMatch(before -> TextLines.isComment(before.text())));
                 return;
@@ -89,7 +97,9 @@ public final class PinListReader {
             if (line.isTooLong()) {
                 break;
             }
-            if (TextLines.beginsWithReference(stripped) || CsvLayout.hasReference(preamble, line.text())) {
+            if (TextLines.beginsWithReference(stripped)
+                    || TextLines.isCommandOutput(stripped)
+                    || CsvLayout.hasReference(preamble, line.text())) {
                 readTableOrLines(preamble, line.text());
                 return;
             }
@@ -102,25 +112,25 @@ public final class PinListReader {
     }
 
     /** The next line that is not blank; null at the end of the list or of the look-ahead. */
-    private ListText.@Nullable Line lookAhead() throws IOException {
-        while (text.lookAheadChars() < 2 * ListText.MAX_LINE_CHARS) {
-            ListText.Line line = text.nextLine();
+    private LineReader.@Nullable Line lookAhead() throws IOException {
+        while (text.lookAheadChars() < 2 * LineReader.MAX_LINE_CHARS) {
+            LineReader.Line line = text.nextLine();
             if (line == null
                     || line.isTooLong()
-                    || !TextLines.strip(line.text()).isEmpty()) {
+                    || !LineReader.strip(line.text()).isEmpty()) {
                 return line;
             }
         }
         return null;
     }
 
-    private void readJson(ListText.Line first, String stripped, boolean beginsList) throws IOException {
+    private void readJson(LineReader.Line first, String stripped, boolean beginsList) throws IOException {
         if (beginsList && (first.isTooLong() || continuesOnNextLine(stripped))) {
             text.rewind(first.number() - 1);
             json.readDocuments(text);
         } else {
             text.rewind(0);
-            readLines(true);
+            readLines(null);
         }
     }
 
@@ -132,45 +142,52 @@ public final class PinListReader {
         if (first.startsWith("[") || first.endsWith("[")) {
             return true;
         }
-        ListText.Line second = lookAhead();
+        LineReader.Line second = lookAhead();
         return second != null
                 && "{,:".indexOf(first.charAt(first.length() - 1)) >= 0
                 && JsonLists.parseOrNull(second.text()) == null;
     }
 
-    private void readTableOrLines(List<ListText.Line> preamble, String firstRow) throws IOException {
+    private void readTableOrLines(List<LineReader.Line> preamble, String firstRow) throws IOException {
         CsvLayout layout = CsvLayout.of(preamble, firstRow);
         long headingLine = layout == null ? 0 : layout.headingLine();
         long lastSkipped = headingLine;
-        for (ListText.Line line : preamble) {
-            if (line.number() < headingLine
+        for (LineReader.Line line : preamble) {
+            if (line.number() <= headingLine
                     && ContentReferences.resemblesCid(line.text())
                     && !TextLines.isComment(line.text())) {
-                notes.add("the lines above the headings in line " + headingLine + " were ignored");
+                for (ListedReference reference : ListedReference.findAll(line.text())) {
+                    items.accept(new Finding(
+                            line.number(), List.of("title"), reference, new ListRecord(), Finding.Role.EXTRA));
+                }
+                if (line.number() < headingLine) {
+                    items.note("the lines above the headings in line " + headingLine + " are no rows of the table");
+                }
             } else if (CsvLayout.isDeclaration(line.text()) && line.equals(preamble.get(0))) {
                 lastSkipped = Math.max(lastSkipped, line.number());
             }
         }
         text.rewind(lastSkipped);
         if (layout == null || layout.headings().size() == 1) {
-            readLines(headingLine == 0);
+            readLines(layout == null ? null : layout.headings().get(0));
         } else {
-            new CsvRows(layout, clock, notes).read(text, listener);
+            new CsvRows(layout, items).read(text);
         }
     }
 
     /** Reads each line on its own. Below a heading, a quoted CID is a CSV cell and not a JSON string. */
-    private void readLines(boolean quotesAreJson) throws IOException {
-        for (ListText.Line line = text.nextLine(); line != null; line = text.nextLine()) {
-            String stripped = TextLines.strip(line.text());
+    private void readLines(@Nullable String heading) throws IOException {
+        for (LineReader.Line line = text.nextLine(); line != null; line = text.nextLine()) {
+            String stripped = LineReader.strip(line.text());
             if (line.isTooLong()) {
-                listener.accept(tooLong(line.number(), "line"));
+                items.invalid(line.number(), tooLong("line"));
             } else if (stripped.startsWith("{")
                     || stripped.startsWith("[")
-                    || (quotesAreJson && stripped.startsWith("\""))) {
+                    || (heading == null && stripped.startsWith("\""))) {
                 json.readLine(line.number(), stripped);
             } else if (!stripped.isEmpty() && !stripped.equals("\"\"") && !TextLines.isComment(stripped)) {
-                listener.accept(TextLines.read(line.number(), stripped, clock.instant()));
+                TextLines.read(line.number(), stripped, heading == null ? "1" : heading)
+                        .forEach(items::accept);
             }
         }
     }

@@ -16,7 +16,7 @@
  * org.pinion.lists.PinCsv}). This is a library for Pinion's own bundles, not a contract.
  */
 @Export
-@Version("1.0.0")
+@Version("2.0.0")
 @NullMarked
 package org.pinion.lists;
 

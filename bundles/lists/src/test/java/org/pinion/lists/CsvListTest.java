@@ -49,14 +49,14 @@ class CsvListTest {
     @Test
     void theColumnOfCidsIsFoundByItsValuesToo() throws IOException {
         assertThat(read("CIDs\nHash,Inhalt,Name\n0123abcd,ipfs://$A,a")).containsExactly("3 $A a");
-        assertThat(read("URL,CID\nipfs://$B,$A")).containsExactly("2 $A");
+        assertThat(read("URL,CID\nipfs://$B,$A")).containsExactly("2 $A", "2 ? $B URL");
         assertThat(read("CID\n\"$A\"\n$B")).containsExactly("2 $A", "3 $B");
     }
 
     @Test
     void withoutHeadingsASingleOtherCellIsTheName() throws IOException {
         assertThat(read("\"a, b\",$A\nc,$B")).containsExactly("1 $A a, b", "2 $B c");
-        assertThat(read("$A,$B")).singleElement().asString().startsWith("1 ! the line has several CIDs");
+        assertThat(read("$A,$B")).containsExactly("1 ? $A 1", "1 ? $B 2");
         assertThat(read("a,$Ax\nb,$B")).hasSize(2).first().asString().startsWith("1 ! not a CID");
     }
 
@@ -88,7 +88,9 @@ class CsvListTest {
     @Test
     void ignoredColumnsAreNoted() throws IOException {
         byte[] list = TestLists.expand("cid,Bezeichnung\n$A,a").getBytes(StandardCharsets.UTF_8);
-        assertThat(PinListReader.read(new ByteArrayInputStream(list), null, TestLists.CLOCK, item -> {}))
+        assertThat(PinListReader.read(
+                                new ByteArrayInputStream(list), null, TestLists.DEFAULT, TestLists.CLOCK, item -> {})
+                        .notes())
                 .containsExactly("ignored columns: \"Bezeichnung\"");
     }
 

@@ -106,9 +106,9 @@ class JsonListTest {
     }
 
     @Test
-    void aDocumentCanBeFarLongerThanALineButOneRecordCannot() throws IOException {
-        List<String> items =
-                read("[" + "\"$A\",".repeat(5000) + "{\"cid\":\"$B\",\"x\":[" + "1,".repeat(100_000) + "1]},\"$C\"]");
+    void aDocumentCanBeFarLongerThanALineButTheOptionsOfAPinCannot() throws IOException {
+        List<String> items = read(
+                "[" + "\"$A\",".repeat(5000) + "{\"cid\":\"$B\",\"origins\":[" + "1,".repeat(100_000) + "1]},\"$C\"]");
         assertThat(items).hasSize(5002).endsWith("1 $A", "1 ! JSON value is longer than 65536 characters", "1 $C");
     }
 }

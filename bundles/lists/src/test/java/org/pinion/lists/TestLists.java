@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 
@@ -30,16 +31,28 @@ final class TestLists {
     static final String C = "bafkqaaa";
     static final InstantSource CLOCK = InstantSource.fixed(Instant.parse("2030-01-01T00:00:00Z"));
 
+    static final ListSelection DEFAULT = new ListSelection(List.of(), false, false, false);
+    static final ListSelection ALL = new ListSelection(List.of(), true, false, false);
+    static final ListSelection UNPIN = new ListSelection(List.of(), false, false, true);
+
     private TestLists() {}
+
+    static ListSelection fields(String... names) {
+        return new ListSelection(List.of(names), false, false, true);
+    }
+
+    static List<ListItem> items(byte[] list, ListSelection selection) throws IOException {
+        List<ListItem> items = new ArrayList<>();
+        PinListReader.read(new ByteArrayInputStream(list), null, selection, CLOCK, items::add);
+        return items;
+    }
 
     static String expand(String list) {
         return list.replace("$A", A).replace("$B", B).replace("$C", C);
     }
 
     static List<ListItem> items(byte[] list) throws IOException {
-        List<ListItem> items = new ArrayList<>();
-        PinListReader.read(new ByteArrayInputStream(list), null, CLOCK, items::add);
-        return items;
+        return items(list, DEFAULT);
     }
 
     static List<ListItem> items(String list) throws IOException {
@@ -50,13 +63,13 @@ final class TestLists {
         return (ListItem.Entry) items(list).get(0);
     }
 
-    /** Each item as {@code LINE CID [direct] [NAME]}, {@code LINE indirect} or {@code LINE ! REASON}. */
+    /** Each item as {@code LINE CID [direct] [NAME]}, {@code LINE skipped_as}, {@code LINE ? CID FIELD} if it is left out, or {@code LINE ! REASON}. */
     static List<String> read(String list) throws IOException {
         return items(list).stream().map(TestLists::describe).toList();
     }
 
     static String describe(ListItem item) {
-        String text = "indirect";
+        String text = "";
         if (item instanceof ListItem.Entry entry) {
             PinOptions options = entry.options();
             text = entry.path().toString().replace("/ipfs/", "")
@@ -64,6 +77,12 @@ final class TestLists {
                     + (options.name().isEmpty() ? "" : " " + options.name());
         } else if (item instanceof ListItem.Invalid invalid) {
             text = "! " + invalid.reason();
+        } else if (item instanceof ListItem.Skipped skipped) {
+            text = skipped.reason().name().toLowerCase(Locale.ROOT);
+        } else if (item instanceof ListItem.LeftOut leftOut) {
+            text = "? " + leftOut.path().rootText() + " " + leftOut.field();
+        } else if (item instanceof ListItem.Incomplete incomplete) {
+            text = "! " + incomplete.evidence();
         }
         return item.line() + " " + text.replace(A, "$A").replace(B, "$B").replace(C, "$C");
     }

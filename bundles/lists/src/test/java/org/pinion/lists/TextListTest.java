@@ -80,11 +80,10 @@ class TextListTest {
     @Test
     void badLinesAreReportedAndTheOthersRead() throws IOException {
         List<String> items = read("oops\n$A\n$B $C\n" + "x".repeat(200_000) + "\r\nhttps://example.org/a\n$C notes");
-        assertThat(items).hasSize(6).contains("2 $A", "6 $C notes");
+        assertThat(items).hasSize(7).contains("2 $A", "3 ? $B 1", "3 ? $C 2", "6 $C notes");
         assertThat(items.get(0)).startsWith("1 ! not a CID: \"oops\"");
-        assertThat(items.get(2)).startsWith("3 ! the line has several CIDs");
-        assertThat(items.get(3)).isEqualTo("4 ! line is longer than 65536 characters");
-        assertThat(items.get(4)).startsWith("5 ! not a CID, an IPFS path or a gateway URL");
+        assertThat(items.get(4)).isEqualTo("4 ! line is longer than 65536 characters");
+        assertThat(items.get(5)).startsWith("5 ! not a CID, an IPFS path or a gateway URL");
     }
 
     @Test
@@ -120,8 +119,10 @@ class TextListTest {
             }
         };
         List<String> items = new ArrayList<>();
-        List<String> notes =
-                PinListReader.read(trickle, null, TestLists.CLOCK, item -> items.add(TestLists.describe(item)));
+        List<String> notes = PinListReader.read(
+                        trickle, null, TestLists.DEFAULT, TestLists.CLOCK, item -> items.add(TestLists.describe(item)))
+                .notes();
+
         assertThat(items).containsExactly("2 $A M\u00e4rz \u20ac", "3 $B \u00e9");
         assertThat(notes).hasSize(charset.startsWith("windows") ? 1 : 0);
     }
@@ -134,6 +135,7 @@ class TextListTest {
                 new ByteArrayInputStream(
                         TestLists.expand("$A \u0444\u043e\u0442\u043e").getBytes(cyrillic)),
                 cyrillic,
+                TestLists.DEFAULT,
                 TestLists.CLOCK,
                 item -> items.add(TestLists.describe(item)));
         assertThat(items).containsExactly("1 $A \u0444\u043e\u0442\u043e");
@@ -166,7 +168,7 @@ class TextListTest {
         InputStream list = new SequenceInputStream(
                 new ByteArrayInputStream(TestLists.expand(start).getBytes(StandardCharsets.UTF_8)), broken);
         List<ListItem> items = new ArrayList<>();
-        assertThatThrownBy(() -> PinListReader.read(list, null, TestLists.CLOCK, items::add))
+        assertThatThrownBy(() -> PinListReader.read(list, null, TestLists.DEFAULT, TestLists.CLOCK, items::add))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cut");
         assertThat(items).singleElement().isInstanceOf(ListItem.Entry.class);

@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.adder.AddSource;
@@ -42,7 +43,7 @@ public final class FileTree implements AddSource, AutoCloseable {
     private record Item(String path, Path file, boolean named) {}
 
     private final Deque<Item> left = new ArrayDeque<>();
-    private final boolean hidden;
+    private final Predicate<String> selects;
     private final boolean pipes;
     private InputStream open = InputStream.nullInputStream();
 
@@ -54,7 +55,12 @@ public final class FileTree implements AddSource, AutoCloseable {
      * @throws IOException if the name of a path such as {@code ..} cannot be found
      */
     public FileTree(List<Path> files, boolean hidden, boolean pipes) throws IOException {
-        this.hidden = hidden;
+        this(files, selecting(hidden), pipes);
+    }
+
+    /** A source that takes from folders only the entries whose names {@code selects} accepts. */
+    public FileTree(List<Path> files, Predicate<String> selects, boolean pipes) throws IOException {
+        this.selects = selects;
         this.pipes = pipes;
         for (Path file : files) {
             left.add(new Item(name(file), file, true));
@@ -90,6 +96,11 @@ public final class FileTree implements AddSource, AutoCloseable {
     private static String exact(Path file) {
         String bytes = file.toUri().getRawPath().replaceFirst("/$", "").replaceFirst(".*/", "");
         return file.getParent() == null ? bytes : file.getParent() + "/" + bytes;
+    }
+
+    /** Accepts all names, or only those without a leading dot. */
+    public static Predicate<String> selecting(boolean hidden) {
+        return name -> hidden || !name.startsWith(".");
     }
 
     /** Whether a name has a dot in front. */
@@ -137,7 +148,8 @@ public final class FileTree implements AddSource, AutoCloseable {
     private void push(String path, Path folder) throws IOException {
         List<Path> children = new ArrayList<>();
         try (Stream<Path> all = Files.list(folder)) {
-            all.filter(child -> hidden || !isHidden(child)).forEach(children::add);
+            all.filter(child -> selects.test(String.valueOf(child.getFileName())))
+                    .forEach(children::add);
         }
         children.sort(Comparator.comparing((Path child) -> String.valueOf(child.getFileName()))
                 .reversed());

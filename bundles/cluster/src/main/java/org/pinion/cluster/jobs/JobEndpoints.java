@@ -79,7 +79,7 @@ final class JobEndpoints implements EndpointProvider {
                 Endpoint.get("JobList", "/jobs", "Lists the background jobs with their peers, progress and last errors")
                         .tag(TAG)
                         .parameters(
-                                Parameter.query("peer", ApiSchema.STRING, "Only the peer with this name or ID"),
+                                Parameter.query("peer", ApiSchema.PEER, "Only the peer with this name or ID"),
                                 Parameter.query(
                                         "all",
                                         ApiSchema.BOOLEAN,

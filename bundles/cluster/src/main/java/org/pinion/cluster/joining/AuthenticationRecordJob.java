@@ -29,7 +29,6 @@ import org.pinion.toolkit.table.TableRows;
 
 /** Records that the cluster requires authentication, and closes this peer's APIs when the records say so. Any thread. */
 final class AuthenticationRecordJob {
-    private static final RowCodec<String> TEXT = RowCodec.text(text -> text, (key, text) -> text);
     private static final String REQUIRED = "required";
     private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -42,8 +41,8 @@ final class AuthenticationRecordJob {
     AuthenticationRecordJob(LocalPeer peer) {
         config = peer.part(ClusterConfig.class);
         server = peer.part(ApiAuthentication.class);
-        facts = Table.of(ApiAuthentication.TABLE, TEXT).open(peer.parts());
-        policy = Table.of(ClusterPolicy.TABLE, TEXT).open(peer.parts());
+        facts = Table.of(ApiAuthentication.TABLE, RowCodec.TEXT).open(peer.parts());
+        policy = Table.of(ClusterPolicy.TABLE, RowCodec.TEXT).open(peer.parts());
         job = peer.job("access.required", JobScope.EVERY_PEER)
                 .needs(config, server, facts.storage(), peer.part(Datastore.class))
                 .build(run -> step());

@@ -56,8 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinJob implements JoinState, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-    private static final Table<String> POLICY =
-            Table.of(ClusterPolicy.TABLE, RowCodec.text(text -> text, (key, text) -> text));
+    private static final Table<String> POLICY = Table.of(ClusterPolicy.TABLE, RowCodec.TEXT);
     private static final Backoff POLL = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
     private static final int POLLS_PER_DELAY = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(10);

@@ -26,6 +26,7 @@ import org.pinion.json.model.owners.PinOwner;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -51,7 +52,7 @@ final class OwnerEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
-        Parameter cid = Parameter.path("cid", "The CID of a pin");
+        Parameter cid = Parameter.path("cid", ApiSchema.CID, "The CID or name of a pin");
         return List.of(
                 Endpoint.get("PinOwners", "/owners/{cid}", "Lists who wants a pin, and on which terms")
                         .tag(TAG)

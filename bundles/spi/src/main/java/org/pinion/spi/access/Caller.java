@@ -73,6 +73,12 @@ public record Caller(Kind kind, String user, Role role, String credential, Map<S
         return kind != Kind.ANONYMOUS && (role.includes(Role.MANAGE) || "true".equals(attributes.get(ALL_PINS)));
     }
 
+    /** Whether the caller may read a name that the cluster publishes. */
+    public boolean seesName(String name) {
+        String own = attributes.get(PUBLISH_NAME);
+        return role.includes(Role.MANAGE) || (own == null ? seesAllPins() : own.equals(name));
+    }
+
     /** Whether the caller may use a route. */
     public boolean meets(Requirement requirement) {
         Permission permission = requirement.permission();

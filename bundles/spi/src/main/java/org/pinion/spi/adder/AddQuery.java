@@ -36,8 +36,9 @@ public final class AddQuery {
      * @param now for {@code expire-in}
      */
     public static AddParams read(Exchange.Request request, Instant now) {
-        PinOptions options = PinParameters.options(request, now).toBuilder()
-                .mode(PinMode.RECURSIVE)
+        PinOptions given = PinParameters.options(request, now);
+        PinOptions options = given.toBuilder()
+                .mode(request.parameter("format").equals("car") ? given.mode() : PinMode.RECURSIVE)
                 .pinUpdate(null)
                 .build();
         String layout = request.parameter("layout");

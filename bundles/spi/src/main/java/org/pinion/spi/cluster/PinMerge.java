@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.placement.PlacementRules;
 
@@ -34,6 +35,12 @@ public record PinMerge(Set<String> cleared, boolean keepsMode) {
     private static final String META = "meta-";
     private static final List<String> RULES = List.of("require", "exclude", "spread");
     private static final List<String> OPTIONS = List.of("name", "expire-at", "replication", "origins", "meta");
+
+    /**
+     * The metadata key of a direct pin that exists only to keep paths through its block readable. Nobody has chosen its mode and expiry for the
+     * content itself, so a recursive request replaces them and removes the key, even with {@code keepsMode}.
+     */
+    public static final String PATH_KEY = "path-of";
 
     /** Clears nothing, and keeps the mode. */
     public static final PinMerge KEEP = new PinMerge(Set.of(), true);
@@ -60,6 +67,9 @@ public record PinMerge(Set<String> cleared, boolean keepsMode) {
     public PinOptions apply(PinOptions given, PinOptions stored) {
         PinOptions kept = withoutCleared(stored);
         Map<String, String> metadata = new TreeMap<>(kept.metadata());
+        if (stored.mode() == PinMode.DIRECT && given.mode() == PinMode.RECURSIVE && metadata.remove(PATH_KEY) != null) {
+            kept = kept.toBuilder().mode(PinMode.RECURSIVE).expireAt(null).build();
+        }
         metadata.putAll(given.metadata());
         return new PinOptions(
                 given.replicationMin() == 0 ? kept.replicationMin() : given.replicationMin(),

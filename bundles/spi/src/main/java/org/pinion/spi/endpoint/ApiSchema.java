@@ -45,6 +45,18 @@ public record ApiSchema(String name, Map<String, Object> keywords) {
     /** Raw bytes, such as a file. */
     public static final ApiSchema BINARY = STRING.with("format", "binary");
 
+    /**
+     * A parameter that takes any {@linkplain org.pinion.spi.names.ContentResolver reference to content}. The handler gets the CID
+     * that it leads to.
+     */
+    public static final ApiSchema CID = STRING.with("format", "cid");
+
+    /** A parameter that takes any reference to content, for a handler that needs more than its CID and calls the resolver itself. */
+    public static final ApiSchema REFERENCE = STRING.with("format", "reference");
+
+    /** A parameter that takes the name or the ID of a peer. The handler gets the ID. */
+    public static final ApiSchema PEER = STRING.with("format", "peer");
+
     /** An object; {@link #field} adds its fields. */
     public static final ApiSchema OBJECT = ofType("object");
 

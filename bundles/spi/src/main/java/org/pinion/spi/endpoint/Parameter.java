@@ -45,7 +45,12 @@ public record Parameter(String name, Location location, ApiSchema schema, String
 
     /** A string in the path. */
     public static Parameter path(String name, String description) {
-        return new Parameter(name, Location.PATH, ApiSchema.STRING, description, true);
+        return path(name, ApiSchema.STRING, description);
+    }
+
+    /** A value in the path, such as an {@link ApiSchema#CID}. */
+    public static Parameter path(String name, ApiSchema schema, String description) {
+        return new Parameter(name, Location.PATH, schema, description, true);
     }
 
     /** An optional query parameter. */

@@ -16,12 +16,23 @@ package org.pinion.spi.names;
 import java.time.Duration;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.PeerId;
 
 /** The names that the cluster publishes, such as {@code blog}. Any thread; answers from memory, and never blocks. */
 @ProviderType
 public interface ClusterNames {
     /** What a name points to now; empty if the cluster has no such name, or its first version is not replicated yet. */
     Optional<Target> find(String name);
+
+    /** The options of a name; {@link SiteOptions#OFF} if it has none. */
+    default SiteOptions siteOptions(String name) {
+        return SiteOptions.OFF;
+    }
+
+    /** The options of the name that has this key, also as an alias; empty if the key is not one of the cluster's. */
+    default Optional<SiteOptions> siteOptions(PeerId key) {
+        return Optional.empty();
+    }
 
     /**
      * The live version of a name.

@@ -35,8 +35,7 @@ public final class TrustTables {
                             (key, text) -> new TrustRecord(PeerId.parse(key), text.equals("trusted"))))
             .skipUnreadable();
 
-    private static final Table<String> ADMISSION =
-            Table.of(TrustRecord.ADMISSION_TABLE, RowCodec.text(text -> text, (key, text) -> text));
+    private static final Table<String> ADMISSION = Table.of(TrustRecord.ADMISSION_TABLE, RowCodec.TEXT);
 
     /** No key has this ID, so nobody can have listed it. */
     public static final PeerId STRANGER =

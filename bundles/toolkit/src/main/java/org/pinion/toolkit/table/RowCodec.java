@@ -27,6 +27,9 @@ import org.pinion.spi.ClusterException;
  */
 @ConsumerType
 public interface RowCodec<R> {
+    /** Rows that are plain text in UTF-8. */
+    RowCodec<String> TEXT = text(text -> text, (key, text) -> text);
+
     /** At most 64 KiB. */
     byte[] encode(R row);
 

@@ -124,6 +124,28 @@ class ExposedGatewayTest {
     }
 
     @Test
+    void aListedPathIsServedWithoutItsSiblingsAfterGarbageCollection() throws Exception {
+        String large = IntStream.range(0, 100_000).mapToObj(i -> "listed " + i).collect(Collectors.joining());
+        String root = addSite("listed", "not listed", large);
+        String file = child(root, "b.txt");
+        holder.ctl("pin", "rm", "--no-status", root).expectSuccess();
+        Path list = Files.writeString(folder.resolve("urls.txt"), "ipfs://" + root + "/b.txt");
+
+        assertThat(holder.ctl("pin", "add", "-r", "1", "--allocations", holder.id(), "--file", list.toString())
+                        .expectSuccess())
+                .contains("direct pins along paths: 1");
+        await(
+                "the front has the direct pin",
+                () -> front.get("/allocations/" + root).body().contains("path-of"));
+        cluster.awaitStatus(front, file, "pinned", 1);
+        cluster.awaitStatus(front, root, "pinned", 1);
+        holder.ctl("ipfs", "gc").expectSuccess();
+
+        assertThat(get("/ipfs/" + root + "/b.txt").body().equals(large)).isTrue();
+        assertThat(get("/ipfs/" + root + "/a.txt").status()).isEqualTo(404);
+    }
+
+    @Test
     void aPeerWhoseGatewayPortIsTakenRunsAndSaysSo() {
         assertThat(holder.log()).contains("api=gateway cannot be opened");
         await("the problem is reported", () -> holder.log().contains("problem api-not-listening: API gateway"));
@@ -208,7 +230,10 @@ class ExposedGatewayTest {
             assertThat(get("/ipfs/" + root + path).status()).as(path).isEqualTo(410);
         }
         assertThat(front.get("/content/tar?path=" + root).status()).isEqualTo(410);
+        assertThat(front.get("/content/tree?path=" + root).body())
+                .contains("b.txt")
+                .doesNotContain("offered");
         assertThat(get("/ipfs/" + root + "/a.txt").body()).isEqualTo("withheld");
-        assertThat(refusal(front.ctl("block", "add", "nonsense"))).contains("not a valid rule");
+        assertThat(refusal(front.ctl("block", "add", "/ipfs/nonsense"))).contains("not a valid rule");
     }
 }

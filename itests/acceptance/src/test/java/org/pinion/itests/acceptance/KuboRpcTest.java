@@ -21,17 +21,22 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -55,7 +60,9 @@ class KuboRpcTest {
         peer = new TestPeer("rpc", folder.resolve("rpc")).init(TestCluster.SECRET, json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
-            api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gateway);
+            api.putObject("gateway")
+                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gateway)
+                    .put("scope", "cluster");
         });
         peer.start();
     }
@@ -130,5 +137,106 @@ class KuboRpcTest {
         // the table of extensions has to be inside the bundle
         assertThat(file.headers().firstValue("content-type")).contains("text/vtt; charset=utf-8");
         assertThat(call("stats/bw")).contains("TotalIn");
+        assertThat(call("config?arg=Addresses.Gateway")).contains("\"Value\":\"/ip4/127.0.0.1/tcp/" + gateway);
+
+        call("pin/rm?arg=" + cid);
+        assertThat(get("/ipfs/" + cid).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void aLocalPinIsAProblemUntilTheClusterPinsItAndItsUnpinLeavesThatCopy() throws Exception {
+        String file = add("pin=false", "one copy");
+        assertThat(get("/ipfs/" + file).statusCode()).isEqualTo(404);
+        String root = add("wrap-with-directory=true&pin-name=notes", "one copy");
+        assertThat(call("pin/ls?name=notes")).contains(root);
+        await(
+                "a block below the pin is served",
+                () -> text(get("/ipfs/" + file)).equals("one copy"));
+        await(
+                "the problem names the pin",
+                () -> peer.get("/health/ready").body().contains(root));
+
+        assertThat(peer.post("/pins/" + root).status()).isEqualTo(200);
+        await("the problem ends", () -> !peer.get("/health/ready").body().contains("ipfs-local-pins"));
+        await("the cluster has its copy", () -> peer.get("/pins/" + root).body().contains("\"pinned\""));
+        call("pin/rm?arg=" + root);
+        call("repo/gc");
+        assertThat(call("cat?offline=true&arg=" + file)).isEqualTo("one copy");
+    }
+
+    @Test
+    void withClusterPinsAnUnpinEndsOnlyTheApplicationsRequest() throws Exception {
+        String earlier = add("", "pinned before the setting");
+        setClusterPins(true);
+        try {
+            String own = add("pin-name=mine", "the application's");
+            String shared = add("wrap-with-directory=true", "also the operator's");
+            String block = JSON.readTree(
+                            upload("block/put?pin=true", new byte[] {1}).body())
+                    .path("Key")
+                    .asText();
+            assertThat(peer.get("/allocations").body())
+                    .contains(own, "mine", shared, block)
+                    .doesNotContain(earlier);
+            assertThat(peer.get("/owners/" + own).body()).contains("kuborpc:" + peer.id());
+            assertThat(call("pin/ls?names=true")).contains(own, "mine", shared, earlier);
+            assertThat(peer.post("/pins/" + shared).status()).isEqualTo(200);
+
+            call("pin/rm?arg=" + own + "&arg=" + shared + "&arg=" + earlier);
+            assertThat(text(post("pin/rm?arg=" + shared, new byte[0]))).contains("not pinned");
+            assertThat(call("pin/ls")).doesNotContain(own, shared, earlier);
+            assertThat(get("/ipfs/" + own).statusCode()).isEqualTo(404);
+            call("pin/add?recursive=false&arg=" + shared);
+            call("repo/gc");
+            assertThat(call("cat?offline=true&arg=" + shared + "/a.txt")).isEqualTo("also the operator's");
+        } finally {
+            setClusterPins(false);
+        }
+    }
+
+    @Test
+    void contentIsBlockedByEveryKindOfReference() throws Exception {
+        String root = add("pin=false&cid-version=1&wrap-with-directory=true", "reported");
+        assertThat(peer.post("/pins/" + root + "?name=report").status()).isEqualTo(200);
+        Map<String, String> paths = Map.of(
+                "https://gateway.example.org/ipfs/" + root + "?download=true",
+                "",
+                "https://" + root + ".ipfs.example.org/100%25%20a%2A",
+                "/100%25%20a%2A",
+                "ipfs://" + root + "/a*",
+                "/a.txt",
+                root + "/a%20b",
+                "/a%20b",
+                "report",
+                "",
+                "report/a.txt",
+                "/a.txt");
+        for (Map.Entry<String, String> blocked : paths.entrySet()) {
+            String rule = "/denylist?rule=" + URLEncoder.encode(blocked.getKey(), StandardCharsets.UTF_8);
+            assertThat(peer.post(rule).body()).contains("blocked /ipfs/" + root);
+            assertThat(get("/ipfs/" + root + blocked.getValue()).statusCode())
+                    .as(rule)
+                    .isEqualTo(410);
+            assertThat(get("/ipfs/" + root + "/100%25%20ab").statusCode())
+                    .isEqualTo(blocked.getValue().isEmpty() ? 410 : 404);
+            assertThat(peer.delete(rule).status()).isEqualTo(200);
+        }
+        assertThat(text(get("/ipfs/" + root + "/a.txt"))).isEqualTo("reported");
+        assertThat(peer.post("/denylist?rule=unknown").status()).isEqualTo(404);
+    }
+
+    private static void setClusterPins(boolean value) {
+        peer.service("shell", "-c", "cluster:config-set api.kuborpc.cluster_pins " + value)
+                .expectSuccess();
+        await("the API is back", () -> post("version", new byte[0]).statusCode() == 200);
+    }
+
+    private static String add(String options, String content) throws IOException, InterruptedException {
+        List<JsonNode> added = lines(text(upload("add?" + options, content.getBytes(StandardCharsets.UTF_8))));
+        return added.get(added.size() - 1).required("Hash").asText();
+    }
+
+    private static void await(String what, Callable<Boolean> condition) {
+        Await.until(what, Duration.ofSeconds(60), () -> condition.call() ? "" : "not yet", peer::log);
     }
 }

@@ -89,7 +89,7 @@ class MixedReleasesTest {
                         LIMIT,
                         () -> {
                             Set<JsonNode> theirs = documents(admin.require(old, "GET", path));
-                            Set<JsonNode> ours = documents(admin.require(current, "GET", path));
+                            Set<JsonNode> ours = documents(withoutNewFields(path, admin.require(current, "GET", path)));
                             return !ours.isEmpty() && ours.equals(theirs) ? "" : theirs + "\n" + ours;
                         },
                         cluster::logs);
@@ -121,5 +121,10 @@ class MixedReleasesTest {
         return JSON.readerFor(JsonNode.class)
                 .<JsonNode>readValues(body.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.Z+-]+", "TIME"))
                 .readAll(new HashSet<>());
+    }
+
+    /** The earlier release has neither the numbers of versions nor the options that follow them. */
+    private static String withoutNewFields(String path, String body) {
+        return path.startsWith("/names") ? body.replaceAll(",\"version\":[^}]*", "") : body;
     }
 }

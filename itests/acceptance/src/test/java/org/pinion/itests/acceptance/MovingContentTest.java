@@ -103,6 +103,8 @@ class MovingContentTest {
         b.stop();
         b.start();
         awaitRetained(true);
+        // This leaves the copy to the cluster.
+        cluster.rpc(b, "pin/rm?arg=" + content.cid());
         b.service("shell", "-c", "cluster:swap pintracker map").expectSuccess();
         awaitRetained(true);
         cluster.collectGarbage();

@@ -71,6 +71,21 @@ class PinListImportTest {
             browser.find("dialog footer .primary").click();
             browser.awaitText(".list-results", "1 pinned, 1 failed");
             assertThat(peer.ctl("pin", "ls", "bafkqaaa").expectSuccess()).contains("<b>photos");
+
+            Path columns =
+                    Files.writeString(folder.resolve("columns.csv"), "image,<i>more\nbafkqaayaaabq,bafkqaayaaaaq\n");
+            browser.driver()
+                    .findElement(By.cssSelector("input[aria-label='List file']"))
+                    .sendKeys(columns.toString());
+            browser.awaitText(".list-results", "1 to pin, 1 left out");
+            browser.find("input[name='all-fields']").click();
+            browser.awaitText(".list-results", "2 to pin");
+            browser.find("input[value='<i>more']").click();
+            browser.awaitText(".list-results", "1 to pin, 1 skipped");
+            browser.find("dialog footer .primary").click();
+            browser.awaitText(".list-results", "1 pinned, 1 skipped");
+            assertThat(peer.get("/allocations/bafkqaayaaaaq").status()).isEqualTo(200);
+            assertThat(peer.get("/allocations/bafkqaayaaabq").status()).isEqualTo(404);
         }
     }
 

@@ -32,16 +32,19 @@ class PublishedSiteTest {
     @TempDir
     Path folder;
 
-    private String publish(TestPeer peer, String heading) throws IOException {
+    private List<String> publish(TestPeer peer, String heading) throws IOException {
         Path site = Files.createDirectories(folder.resolve("dist"));
         // The absolute path works only where the site has an origin of its own.
         Files.writeString(site.resolve("index.html"), "<h1></h1><script src='/app.js'></script>");
         Files.writeString(site.resolve("app.js"), "document.querySelector('h1').textContent = '" + heading + "'");
-        List<String> lines = peer.ctl("publish", site.toString(), "--name", "blog", "--ttl", "0s")
+        Files.writeString(Files.createDirectories(site.resolve(".well-known")).resolve("security.txt"), "contact");
+        Files.writeString(site.resolve("about.html"), "about");
+        Files.writeString(site.resolve("404.html"), "missing");
+        Files.writeString(site.resolve(".env"), "secret");
+        return peer.ctl("publish", site.toString(), "--name", "blog", "--ttl", "0s")
                 .expectSuccess()
                 .lines()
                 .toList();
-        return lines.get(lines.size() - 1);
     }
 
     private static void awaitHeading(Browser browser, String url, String heading) {
@@ -77,14 +80,19 @@ class PublishedSiteTest {
                             () -> peer.get("/names").status() == 204 ? "" : "not yet",
                             peer::log);
                 }
-                String path = publish(publisher, "first");
+                List<String> lines = publish(publisher, "first");
+                String path = lines.get(lines.size() - 1);
                 browser.open(server.apiPort(), "names");
                 String link = String.valueOf(browser.control("Open blog").getDomAttribute("href"));
                 assertThat(link)
                         .isEqualTo("http://" + path.substring("/ipns/".length()) + ".ipns.localhost:" + port + "/");
                 awaitHeading(browser, link, "first");
 
-                assertThat(publish(publisher, "second")).isEqualTo(path);
+                awaitHeading(browser, link + "about", "about");
+                awaitHeading(browser, link + ".well-known/security.txt", "contact");
+                awaitHeading(browser, link + ".env", "missing");
+
+                assertThat(publish(server, "second")).endsWith("link: " + link, path);
                 awaitHeading(browser, link, "second");
 
                 publisher.stop();

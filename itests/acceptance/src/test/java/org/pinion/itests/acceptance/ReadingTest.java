@@ -105,6 +105,10 @@ class ReadingTest {
     @Order(1)
     void aPeerWithoutACopyReadsByNameInCtlAndTheShell() {
         assertThat(reader.ctl("ls", "My site").expectSuccess()).contains("6000000 large.bin", " link -> sub", " sub/");
+        assertThat(reader.ctl("status", "My site").expectSuccess()).contains("My site");
+        assertThat(reader.service("shell", "-c", "cluster:pin-owners 'My site'").expectSuccess())
+                .contains("operator");
+        reader.ctl("config", "diff", holder.name()).expectSuccess();
         reader.bash("""
                 set -e
                 ipfs-cluster-ctl get 'My site'

@@ -69,6 +69,7 @@ class ReplacedMachinesTest {
 
         for (int turn = 0; turn < 3; turn++) {
             replaceOldest(turn != 1);
+            admin.require(members.get(0), "POST", "/ipfs/gc");
             assertServes("first version");
         }
         assertThat(publish(members.get(2), "second version")).isEqualTo(site);

@@ -157,6 +157,43 @@ class RestApiPageTest {
         return text.toString();
     }
 
+    /** Such a parameter would take only a CID or only an ID. The routes of IPFS Cluster do, because they keep its errors. */
+    @Test
+    void noParameterNamesContentOrAPeerWithoutDeclaringIt() throws Exception {
+        Await.until(
+                "the last bundle has started",
+                Duration.ofSeconds(30),
+                () -> served().containsKey("GET /failed") ? "" : "not yet",
+                peer::log);
+        Pattern name = Pattern.compile("(.*-)?(pin|(cid|hash|path|peer|holder|allocation|rule)s?)");
+        Pattern description = Pattern.compile("^(A|An|The) (CID|peer|pin|ID or name|name or ID)\\b");
+        Set<String> formats = Set.of("cid", "reference", "peer", "peers");
+        Set<String> undeclared = new TreeSet<>();
+        for (JsonNode path : get("/openapi.json").get("paths")) {
+            for (JsonNode operation : path) {
+                for (JsonNode parameter : operation.path("parameters")) {
+                    JsonNode schema = parameter.path("schema");
+                    if ((name.matcher(parameter.path("name").asText()).matches()
+                                    || description
+                                            .matcher(parameter
+                                                    .path("description")
+                                                    .asText())
+                                            .find())
+                            && !operation.at("/tags/0").asText().equals("ipfs-cluster")
+                            && !schema.path("type").asText().matches("boolean|integer")
+                            && !formats.contains(schema.findPath("format").asText())) {
+                        undeclared.add(operation.path("operationId").asText() + " "
+                                + parameter.path("name").asText());
+                    }
+                }
+            }
+        }
+        // Trust needs the ID, because an untrusted peer chooses its own name.
+        assertThat(undeclared)
+                .as("declare these with ApiSchema.CID, REFERENCE or PEER")
+                .isSubsetOf("PeerTrust peer");
+    }
+
     @Test
     void everyEndpointHasAnExampleAndEveryExampleIsTrue() throws Exception {
         Set<String> without = new TreeSet<>(served().keySet());

@@ -107,7 +107,7 @@ class TrashTest {
         cluster.awaitReplicated(content);
         cluster.collectGarbage();
         assertThat(cluster.holders(content)).containsExactly(holder);
-        assertThat(failure("trash", "restore", content.cid())).contains("is pinned");
+        assertThat(failure("trash", "restore", "ipfs://" + content.cid())).contains("is pinned");
     }
 
     @Test

@@ -168,6 +168,8 @@ class UserIsolationTest {
         for (String attempt : List.of(
                 "GET /content/cat?path=$",
                 "GET /content/stat?path=$",
+                "GET /resolve/content?path=$",
+                "GET /requests?cid=$",
                 "GET /allocations?name=$",
                 "GET /allocations?name-prefix=$",
                 "GET /pins?search=$")) {

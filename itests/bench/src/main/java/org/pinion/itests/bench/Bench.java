@@ -40,6 +40,7 @@ public final class Bench {
     private static final List<String> PARTS = List.of(
             "content",
             "get",
+            "get-files",
             "sites",
             "small",
             "pins",
@@ -118,6 +119,7 @@ public final class Bench {
         switch (part) {
             case "content" -> new ContentBench(folder.resolve("content")).run(table);
             case "get" -> new GetBench(folder.resolve("get"), table).run();
+            case "get-files" -> new GetFilesBench(folder.resolve("get-files"), table).run();
             case "sites" -> new SiteBench(folder.resolve("sites"), table).run();
             case "small" -> small();
             case "pins" -> new PinBench(folder.resolve("pins"), table).run();

@@ -140,7 +140,33 @@ class ImportKuboTest {
             for (String name : List.of("video", "known", "deepened", "partial")) {
                 assertThat(folder.resolve(name + ".copy")).hasSameBinaryContentAs(folder.resolve(name));
             }
+
+            importWithTheRoleOwn(kubo, peer);
         }
+    }
+
+    /** Such a user cannot store blocks without pinning them, and the refusal of one pin must not fail the others. */
+    private void importWithTheRoleOwn(KuboNode kubo, TestPeer peer) throws IOException {
+        String direct = ipfs(kubo, "add", "-Q", "--pin=false", randomFile("own-direct", 600_000));
+        ipfs(kubo, "pin", "add", "--recursive=false", direct);
+        String waiting = ipfs(kubo, "add", "-Q", randomFile("own-waiting", 12_000_000));
+        peer.ctl("users", "add", "ada").expectSuccess();
+        peer.with(
+                "CLUSTER_TOKEN",
+                peer.ctl("tokens", "create", "--user", "ada", "--role", "own", "--name", "import")
+                        .expectSuccess()
+                        .strip());
+        peer.ctl("pin", "add", "--no-status", "--name", "mine", waiting).expectSuccess();
+
+        Program.Result refused =
+                peer.ctl("import", "kubo", "--concurrency", "1", "--metadata", "pinion.x=y", kubo.apiAddress());
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.out()).contains("imported " + waiting).containsPattern("failed " + direct + ": .*reserved");
+
+        assertThat(peer.ctl("import", "kubo", kubo.apiAddress()).expectSuccess())
+                .contains("imported " + direct);
+        assertThat(peer.ctlJson("pin", "ls", direct).path("mode").asText()).isEqualTo("direct");
+        assertThat(peer.ctlJson("pin", "ls", waiting).path("name").asText()).isEqualTo("mine");
     }
 
     private static List<String> contents(KuboNode kubo) {

@@ -22,6 +22,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Parts;
 
@@ -34,6 +35,7 @@ public final class ListLines {
                 new CallerPart<>(parts, Pinset.class),
                 new CallerPart<>(parts, PinMerger.class),
                 parts.of(IpfsSwarm.class),
+                parts.of(IpfsBlocks.class),
                 clock);
         ListItem.Entry line = new ListItem.Entry(1, IpfsPath.parse("/ipfs/" + pin.cid()), pin.options(), false, false);
         SimulatedCluster.await(new BulkChanges(services, exchange, true).start(line, pin.cid()));

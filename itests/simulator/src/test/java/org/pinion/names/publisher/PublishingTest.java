@@ -237,6 +237,9 @@ class PublishingTest extends NamesFixture {
         assertThat(first.column("cid", "NameHistory", "name=blog"))
                 .hasSize(102)
                 .endsWith(cid("old").toString());
+        assertThat(first.column("version", "NameHistory", "name=blog"))
+                .startsWith("v105")
+                .endsWith("v5", "v1");
     }
 
     @Test

@@ -56,6 +56,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.libp2p.api.BlockExchanges;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.Routings;
@@ -74,6 +75,7 @@ import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.names.IpnsRouting;
 import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.state.PinState;
 
 /**
  * A JUnit extension that runs an embedded IPFS node on RocksDB in the test's process, with its APIs on loopback sockets. The
@@ -149,6 +151,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         OpenDatastore store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
         opened.push(store);
         services.put(Datastore.class, store);
+        services.put(PinState.class, new TrackerFakes.State());
         references.addAll(List.of(services.context(), executors, new TestFolder(folder), new NoSecrets()));
         references.addAll(List.of(load(HostFactory.class), load(BlockExchanges.class), load(Routings.class)));
 

@@ -57,8 +57,7 @@ final class AuditEndpoints {
                     "Only entries since a time in RFC 3339, or within a duration such as 2h"),
             Parameter.query(
                     "until", ApiSchema.STRING, "Only entries until a time in RFC 3339, or older than a duration"),
-            Parameter.query(
-                    "peer", ApiSchema.STRING.with("format", "peer"), "Only the log of the peer with this ID or name"));
+            Parameter.query("peer", ApiSchema.PEER, "Only the log of the peer with this ID or name"));
 
     private final InstantSource clock;
     private final Queries queries;

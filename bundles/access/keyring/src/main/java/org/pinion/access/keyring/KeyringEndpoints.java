@@ -47,7 +47,7 @@ import org.pinion.toolkit.query.Queries;
 public final class KeyringEndpoints implements EndpointProvider {
     private static final String TAG = "Cluster secret";
     private static final Parameter EXCLUDE = Parameter.query(
-            "exclude", ApiSchema.arrayOf(ApiSchema.STRING), "A peer to leave out, by name or ID; it keeps its secret");
+            "exclude", ApiSchema.arrayOf(ApiSchema.PEER), "A peer to leave out, by name or ID; it keeps its secret");
 
     private final PeerId self;
     private final ClusterSecretStore store;

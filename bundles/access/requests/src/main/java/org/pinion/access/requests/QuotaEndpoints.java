@@ -108,7 +108,7 @@ final class QuotaEndpoints implements EndpointProvider {
                         .parameters(
                                 Parameter.query(
                                         "user", ApiSchema.STRING, "Whose requests to list; by default your own"),
-                                Parameter.query("cid", ApiSchema.STRING, "List who has requested this CID"))
+                                Parameter.query("cid", ApiSchema.CID, "List who has requested this CID"))
                         .response(Documents.lines(UserRequest.class))
                         .command(EndpointCommand.of("requests ls")
                                 .column("ID", "id")

@@ -30,7 +30,7 @@ import org.pinion.toolkit.table.TableRows;
 /** The guard {@code quota}, which is in use while the cluster has any quota. Any thread. */
 final class QuotaGuard implements Guard {
     /** Only the keys matter, so an unreadable quota counts too. */
-    private static final Table<String> QUOTAS = Table.of("quotas", RowCodec.text(text -> text, (user, text) -> text));
+    private static final Table<String> QUOTAS = Table.of("quotas", RowCodec.TEXT);
 
     private final ByteQuotas quotas;
     private volatile Guard.Use use = Guard.Use.UNKNOWN;

@@ -24,6 +24,7 @@ import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
+import org.pinion.spi.ipfsnode.LocalPins;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodePins;
@@ -45,6 +46,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private final Part<NodeBlocks> blocks;
     private final Part<NodeNetwork> network;
     private final Part<NodePins> pins;
+    private final Part<LocalPins> localPins;
     private final Denylist denylist;
     private final Part<NameResolver> names;
     private final Part<IpnsRouting> ipns;
@@ -58,6 +60,7 @@ public final class EmbeddedNode implements AutoCloseable {
         blocks = parts.of(NodeBlocks.class);
         network = parts.of(NodeNetwork.class);
         pins = parts.of(NodePins.class);
+        localPins = parts.of(LocalPins.class);
         denylist = new Guards(parts).denylist();
         names = parts.of(NameResolver.class);
         ipns = parts.of(IpnsRouting.class);
@@ -97,6 +100,11 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Names and verifies pins. */
     public NodePins pins() {
         return require(pins);
+    }
+
+    /** The pins that applications have made on the node. */
+    public LocalPins localPins() {
+        return require(localPins);
     }
 
     /** Resolves IPNS names and DNSLinks. */

@@ -43,9 +43,10 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Parts;
 
-/** The endpoints under {@code /content/}, and the query with which other peers read this peer's blocks. */
+/** The endpoints under {@code /content/} and {@code /resolve/}, and the query with which other peers read this peer's blocks. */
 @Component(
         name = "org.pinion.api.content",
         service = EndpointProvider.class,
@@ -61,6 +62,7 @@ public final class ContentApi implements EndpointProvider {
     private final Executors executors;
     private final BlockDownloads downloads;
     private final Workers workers;
+    private final ResolveEndpoints resolving;
 
     /** The services that reading needs are looked up by the first request. */
     @Activate
@@ -70,6 +72,9 @@ public final class ContentApi implements EndpointProvider {
         ContentServices services = ContentServices.of(secrets.peerId(), executors, parts);
         this.downloads = new BlockDownloads(services);
         BlockQueries.answer(services);
+        ContentResolver resolver = new ReferenceResolver(downloads);
+        parts.provide(ContentResolver.class, resolver);
+        this.resolving = new ResolveEndpoints(resolver, services.contentNames());
         this.workers = executors.workers("api.content", MAX_RUNNING, MAX_WAITING);
     }
 
@@ -84,7 +89,10 @@ public final class ContentApi implements EndpointProvider {
     @Override
     public List<Endpoint> endpoints() {
         Parameter filename = Parameter.query("filename", ApiSchema.STRING, "The name of the download");
+        Parameter after = Parameter.query("after", ApiSchema.STRING, "Begin behind the entry of this name");
         return List.of(
+                resolving.content(),
+                resolving.peer(),
                 endpoint("ContentStat", "stat", "Describes a file or a directory")
                         .parameters(Parameter.query(
                                 "sniff",
@@ -94,7 +102,7 @@ public final class ContentApi implements EndpointProvider {
                         .json(this::stat),
                 endpoint("ContentList", "ls", "Lists a directory")
                         .parameters(
-                                Parameter.query("after", ApiSchema.STRING, "Begin behind the entry of this name"),
+                                after,
                                 Parameter.query(
                                         "limit",
                                         ApiSchema.INTEGER.with("minimum", 0),
@@ -113,6 +121,10 @@ public final class ContentApi implements EndpointProvider {
                         .response(new Payload(InertResponses.TAR, ApiSchema.BINARY))
                         .raw(download((exchange, read) -> InertResponses.tar(
                                 exchange, read, executors.clock().instant().getEpochSecond()))),
+                endpoint("ContentTree", "tree", "Reads a page of a directory tree with its small files")
+                        .parameters(after)
+                        .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
+                        .raw(download((exchange, read) -> InertResponses.tree(exchange, read, executors::nanoTime))),
                 endpoint("ContentCar", "car", "Downloads all blocks of a DAG as a CAR")
                         .parameters(filename)
                         .response(new Payload(CarArchive.MEDIA_TYPE, ApiSchema.BINARY))
@@ -125,11 +137,7 @@ public final class ContentApi implements EndpointProvider {
                 .permission(Permission.READ)
                 .callerScoped()
                 .parameters(
-                        Parameter.query(
-                                        ContentRead.PATH,
-                                        ApiSchema.STRING,
-                                        "A CID, /ipfs/CID, ipfs://CID or the name of a pin, and optionally a path below it")
-                                .asRequired(),
+                        ResolveEndpoints.PATH,
                         Parameter.query(
                                 ContentRead.BLOCK_TIMEOUT,
                                 ApiSchema.STRING.with("default", GoDuration.format(ContentRead.DEFAULT_BLOCK_TIMEOUT)),

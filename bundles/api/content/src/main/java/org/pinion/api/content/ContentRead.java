@@ -22,7 +22,6 @@ import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.BlockedPathFilter;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.ContentSniffer;
-import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.MediaTypes;
 import org.pinion.api.common.RequestDeadline;
@@ -32,6 +31,7 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.DirectoryEntry;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
+import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -40,7 +40,7 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.names.ResolvedName;
+import org.pinion.spi.names.ContentResolver.Resolved;
 
 /** The resolved target of one request, and the blocks below it. For one thread. */
 final class ContentRead implements AutoCloseable {
@@ -58,6 +58,9 @@ final class ContentRead implements AutoCloseable {
     /** The latest block, because a node is read once to learn its type and again for its content. */
     private @Nullable Block latest;
 
+    /** As {@link #latest}, for the entries of a directory, whose children are not prefetched. */
+    private @Nullable Block latestEntry;
+
     private ContentRead(BlockDownloads downloads, ContentTarget target, BlockFetcher fetcher) {
         this.downloads = downloads;
         this.target = target;
@@ -69,11 +72,11 @@ final class ContentRead implements AutoCloseable {
     static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
         ContentServices services = downloads.services();
         Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
-        ContentTarget target = ContentTarget.parse(
-                exchange.request().parameter(PATH),
-                () -> services.pins().get(exchange.caller()),
-                path -> resolveName(path, services, exchange));
-        services.denylist().check(IpfsPath.parse(target.path()));
+        Resolved given = services.contentNames().resolve(exchange.request().parameter(PATH), exchange.caller());
+        IpfsPath path = services.allowedPath(
+                given.path(),
+                () -> RequestDeadline.unlimited(services.executors()).endingWith(exchange));
+        ContentTarget target = new ContentTarget(path.root(), path.names(), given.name());
         RequestDeadline deadline =
                 RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
         BlockFetcher fetcher =
@@ -89,16 +92,6 @@ final class ContentRead implements AutoCloseable {
             read.close();
             throw failure;
         }
-    }
-
-    private static IpfsPath resolveName(IpfsPath name, ContentServices services, Exchange exchange) {
-        Denylist denylist = services.denylist();
-        denylist.check(name);
-        ResolvedName resolved = EmbeddedNode.await(
-                services.resolver().get().resolve(name),
-                RequestDeadline.unlimited(services.executors()).endingWith(exchange));
-        resolved.chain().forEach(denylist::check);
-        return resolved.path();
     }
 
     private static Duration blockTimeout(String text) {
@@ -168,7 +161,36 @@ final class ContentRead implements AutoCloseable {
         return (entry.cid().codec() == Cid.RAW && entry.cumulativeBytes() > 0)
                         || downloads.services().denylist().blocks(entry.cid())
                 ? NodeSummary.ofRawLink(entry)
-                : NodeSummary.of(entry.cid(), fetcher.getWithoutChildren(entry.cid()));
+                : NodeSummary.of(entry.cid(), entryBlock(entry.cid()));
+    }
+
+    private byte[] entryBlock(Cid wanted) {
+        if (latestEntry == null || !latestEntry.cid().equals(wanted)) {
+            latestEntry = new Block(wanted, fetcher.getWithoutChildren(wanted));
+        }
+        return latestEntry.data();
+    }
+
+    /** The content of a file in a directory; null if it has several blocks, or not the size that is stated for it. */
+    byte @Nullable [] singleBlockContent(NodeSummary file) throws IOException {
+        UnixFsStat stat = file.stat();
+        if (stat != null && stat.links() > 0) {
+            return null;
+        }
+        try (InputStream in = new UnixFsReader(this::entryBlock).open(file.cid())) {
+            byte[] content = in.readNBytes(Math.toIntExact(file.size()));
+            return content.length == file.size() && in.read() < 0 ? content : null;
+        }
+    }
+
+    /** Whether a denylist has a rule for a path below the target. */
+    boolean isBlocked(String path) {
+        Denylist denylist = downloads.services().denylist();
+        try {
+            return !denylist.isEmpty() && denylist.blocks(IpfsPath.parse(path));
+        } catch (IllegalArgumentException unusableName) {
+            return true;
+        }
     }
 
     /** The media type of the target, which is a file: by the extension of a name, or else by its first bytes. */

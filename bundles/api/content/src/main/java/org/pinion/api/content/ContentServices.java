@@ -13,8 +13,11 @@
  */
 package org.pinion.api.content;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.pinion.api.common.pins.CallerPart;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.RequestDeadline;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.Peers;
@@ -27,10 +30,10 @@ import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.names.ResolvedName;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.query.Queries;
 
@@ -50,7 +53,7 @@ record ContentServices(
         Queries queries,
         Part<PeerNames> names,
         Part<Peers> peers,
-        CallerPart<PinIndexes> pins,
+        ContentNames contentNames,
         Part<NameResolver> resolver) {
     static ContentServices of(PeerId self, Executors executors, Parts parts) {
         return new ContentServices(
@@ -65,7 +68,7 @@ record ContentServices(
                 new Queries(parts),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),
-                new CallerPart<>(parts, PinIndexes.class),
+                new ContentNames(parts),
                 parts.of(NameResolver.class));
     }
 
@@ -76,5 +79,17 @@ record ContentServices(
             return embedded.get(cid);
         }
         return connector.get() instanceof IpfsScrub node ? node.readStored(cid).data() : null;
+    }
+
+    /** Resolves an IPNS name at the start of a path, and fails if the path or a name on the way is blocked. Blocks. */
+    IpfsPath allowedPath(IpfsPath path, Supplier<RequestDeadline> deadline) {
+        denylist.check(path);
+        if (path.namespace() != IpfsPath.Namespace.IPNS) {
+            return path;
+        }
+        ResolvedName resolved = EmbeddedNode.await(resolver.get().resolve(path), deadline.get());
+        resolved.chain().forEach(denylist::check);
+        denylist.check(resolved.path());
+        return resolved.path();
     }
 }

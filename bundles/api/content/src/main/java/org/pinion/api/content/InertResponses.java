@@ -14,6 +14,7 @@
 package org.pinion.api.content;
 
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.CarArchive;
@@ -97,6 +98,15 @@ final class InertResponses {
                 throw ContentRead.translate(unsafe);
             }
         });
+    }
+
+    static void tree(Exchange exchange, ContentRead read, LongSupplier nanoTime) throws IOException {
+        String after = exchange.request().parameter("after");
+        begin(exchange, read, "W/\"" + read.cid() + ".tree\"")
+                // Where a page ends depends on the moment.
+                .header("Cache-Control", "no-store")
+                .header("Content-Type", BINARY)
+                .send(out -> new TreePageWriter(read, out, nanoTime).write(after));
     }
 
     static void car(Exchange exchange, ContentRead read) throws IOException {

@@ -28,12 +28,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.unixfs.DirectoryBuilder;
@@ -64,8 +68,10 @@ class GetCommandTest {
         cluster.close();
     }
 
-    @Test
-    void aTreeArrivesWithItsLinksModesAndTimes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTreeArrivesWithItsLinksModesAndTimes(boolean olderPeer) throws IOException {
+        cluster.removeEndpoints(olderPeer ? Set.of("ContentTree") : Set.of());
         FileAttributes attributes = new FileAttributes(04557, new UnixFsNode.Mtime(1_000_000, 0));
         Cid script = FileImporter.addFile(
                         new ByteArrayInputStream(random(10)), attributes, ImportOptions.DEFAULT, here::store)
@@ -95,6 +101,58 @@ class GetCommandTest {
         assertThat(site.resolve("many/f500")).hasContent("file 500");
         assertThat(Files.getAttribute(site.resolve("run"), "unix:mode")).isEqualTo(0100555);
         assertThat(Files.getLastModifiedTime(site.resolve("run")).toMillis()).isEqualTo(1_000_000_000);
+    }
+
+    @Test
+    void smallFilesOfAnyNameArriveWithoutRequestsOfTheirOwn() throws IOException {
+        cluster.removeEndpoints(Set.of("ContentCat", "ContentList"));
+        List<String> names =
+                List.of("Icon\r", "a\nb", "\u001b[2J", "..\\x", " ", "a ", "%2F+&#?", "...", "x".repeat(255));
+        // Nine files fill a page, so the next one begins behind each of the names.
+        String text = "x".repeat(250_000);
+        Cid file = here.text(text);
+        Cid nine = here.directory(
+                IntStream.range(0, 9).mapToObj(i -> link("f" + i, file)).toArray(PbLink[]::new));
+        Cid root = here.directory(names.stream().map(name -> link(name, nine)).toArray(PbLink[]::new));
+        for (int depth = 0; depth < 70; depth++) {
+            root = here.directory(link("d", root), link("z", here.text("last")));
+        }
+
+        assertThat(cluster.ctl("get", "-o", folder.resolve("out"), root)
+                        .succeeded()
+                        .out())
+                .contains("151 files");
+
+        for (String name : names) {
+            assertThat(folder.resolve("out/" + "d/".repeat(70) + name + "/f8")).hasContent(text);
+        }
+        assertThat(folder.resolve("out/z")).hasContent("last");
+    }
+
+    @Test
+    void aResumedDirectoryContinuesInPages() throws IOException {
+        Cid root =
+                here.directory(link("a", here.text("first")), link("b", here.text("")), link("c", here.text("third")));
+        Files.writeString(Files.createDirectory(partialPath(root, "out")).resolve("a"), "first");
+        cluster.removeEndpoints(Set.of("ContentCat"));
+
+        assertThat(cluster.ctl("get", "-o", folder.resolve("out"), root)
+                        .succeeded()
+                        .out())
+                .contains("3 files", "5 B of it");
+        assertThat(folder.resolve("out/c")).hasContent("third");
+    }
+
+    @Test
+    void theFilesBeforeAMissingOneAreSaved() {
+        Cid lost = here.text("lost");
+        here.blocks.remove(lost);
+        Cid root = here.directory(link("sub", here.directory(link("a", here.text("first")), link("b", lost))));
+
+        assertThat(cluster.ctl("get", "--block-timeout", "1s", "-o", folder.resolve("out"), root)
+                        .failure())
+                .contains(lost + " is missing");
+        assertThat(partialPath(root, "out").resolve("sub/a")).hasContent("first");
     }
 
     @Test
@@ -173,17 +231,7 @@ class GetCommandTest {
         Cid toOutside = here.node(UnixFsNode.symlink(outside.toString()));
         List<Cid> roots = new ArrayList<>();
         for (String name : List.of(
-                "..",
-                ".",
-                "",
-                "../outside/x",
-                outside + "/x",
-                "a/b",
-                "a/",
-                "a\0b",
-                "a\nb",
-                "\u001b[2J",
-                "x".repeat(300))) {
+                "..", ".", "", "../outside/x", outside + "/x", "a/b", "a/", "a\0b", "\u001b[2J/", "x".repeat(300))) {
             roots.add(here.directory(link(name, evil)));
         }
         roots.add(here.directory(link("..", here.directory(link("x", evil)))));

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -69,6 +70,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
@@ -123,6 +125,7 @@ final class ReadingCluster implements AutoCloseable {
             services.put(PeerNames.class, fake(PeerNames.class, (method, arguments) -> switch (method) {
                 case "members" -> peers.stream().map(peer -> peer.id).toList();
                 case "isAlive" -> true;
+                case "resolve" -> member((String) arguments[0]);
                 default -> "peer" + peers.indexOf(peer((PeerId) arguments[0]));
             }));
             services.put(PeerQueries.class, new Queries());
@@ -202,11 +205,29 @@ final class ReadingCluster implements AutoCloseable {
         return peers.stream().filter(peer -> peer.id.equals(id)).findFirst().orElseThrow();
     }
 
+    private PeerId member(String name) {
+        if (!name.matches("peer[0-2]")) {
+            throw name.equals("twins")
+                    ? new ClusterException(ErrorCode.BAD_REQUEST, "2 members are named twins")
+                    : new ClusterException(ErrorCode.NOT_FOUND, "no member is named " + name);
+        }
+        return peers.get(name.charAt(4) - '0').id;
+    }
+
+    /** The services of the peer that has the REST API. */
+    TestServices services() {
+        return peers.get(0).services;
+    }
+
+    void serve(Endpoint endpoint) {
+        endpoints.add(() -> List.of(endpoint));
+    }
+
     private static Secrets secrets(PeerId id) {
         return fake(Secrets.class, (method, arguments) -> method.equals("peerId") ? id : Optional.empty());
     }
 
-    private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> answers) {
+    static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> answers) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
                     case "equals" -> System.identityHashCode(self) == System.identityHashCode(arguments[0]);
@@ -237,6 +258,14 @@ final class ReadingCluster implements AutoCloseable {
     /** Makes the peer one without the content bundle. */
     void removeEndpoints() {
         endpoints.remove(peers.get(0).api);
+    }
+
+    /** Makes the peer one without the endpoints of these names. */
+    void removeEndpoints(Set<String> names) {
+        removeEndpoints();
+        endpoints.add(() -> peers.get(0).api.endpoints().stream()
+                .filter(endpoint -> !names.contains(endpoint.name()))
+                .toList());
     }
 
     ClusterClient client() {

@@ -14,12 +14,15 @@
 package org.pinion.api.gateway;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockedPathFilter;
 import org.pinion.api.common.KuboCodecs;
+import org.pinion.common.site.RedirectRules;
+import org.pinion.common.site.SiteFiles;
+import org.pinion.common.site.SiteTree;
+import org.pinion.common.site.SiteUrl;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
@@ -28,9 +31,10 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.endpoint.HttpStatusException;
 
 /** Finds the blocks that paths below the root of a request lead to, and refuses those that are blocked. For one thread. */
-final class ContentLookup {
+final class ContentLookup implements SiteTree {
     private final SiteRoot root;
     private final ContentReads reads;
 
@@ -46,7 +50,65 @@ final class ContentLookup {
      */
     ResolvedPath find(List<String> names) throws IOException {
         root.check(reads.denylist(), names);
-        IpfsPath path = root.below(names);
+        return resolve(root.below(names));
+    }
+
+    boolean exists(List<String> names) throws IOException {
+        try {
+            find(names);
+            return true;
+        } catch (NoSuchEntryException none) {
+            return false;
+        }
+    }
+
+    /** The node that the root stands for. A rule for exactly its path does not block what is below it. */
+    Cid rootCid() throws IOException {
+        return resolve(root.path()).target();
+    }
+
+    /** The blocks that lead to an entry, from the CID at which the root's path starts. */
+    ResolvedPath pathTo(SiteFiles.Entry entry) throws IOException {
+        return new ResolvedPath(
+                Stream.concat(
+                                resolve(root.path()).blocks().stream(),
+                                entry.blocks().stream().skip(1))
+                        .toList(),
+                List.of());
+    }
+
+    /** Refuses an entry if one of its paths is blocked; {@link #child} has checked its blocks. */
+    void check(SiteFiles.Entry entry) {
+        entry.paths().forEach(names -> root.check(reads.denylist(), names));
+    }
+
+    @Override
+    public UnixFsReader reader() {
+        return new UnixFsReader(reads.blocks());
+    }
+
+    @Override
+    public @Nullable Cid child(Cid directory, String name) throws IOException {
+        Cid child = reads.cache()
+                .child(directory, name, () -> new LookupCache.Child(SiteTree.super.child(directory, name)));
+        if (child != null) {
+            reads.denylist().check(child);
+        }
+        return child;
+    }
+
+    @Override
+    public @Nullable UnixFsStat describe(Cid node) throws IOException {
+        try {
+            return stat(node);
+        } catch (IOException failure) {
+            // If the block can be read, the failure was one of decoding.
+            reads.blocks().get(node);
+            return null;
+        }
+    }
+
+    private ResolvedPath resolve(IpfsPath path) throws IOException {
         return checked(reads.cache()
                 .path(path.toString(), () -> KuboCodecs.resolver(reads.blocks()).resolve(path)));
     }
@@ -64,45 +126,41 @@ final class ContentLookup {
     }
 
     UnixFsStat stat(Cid cid) throws IOException {
-        return reads.cache().stat(cid, () -> new UnixFsReader(reads.blocks()).stat(cid));
+        return reads.cache().stat(cid, () -> reader().stat(cid));
     }
 
     /** The {@code index.html} of a directory; null if it has no such file. */
     @Nullable
     Cid index(List<String> directory) throws IOException {
         try {
-            Cid index = find(Stream.concat(directory.stream(), Stream.of("index.html"))
+            Cid index = find(Stream.concat(directory.stream(), Stream.of(SiteFiles.INDEX))
                             .toList())
                     .target();
-            return stat(index).isDirectory() ? null : index;
+            UnixFsStat stat = stat(index);
+            return stat.isDirectory() || stat.type() == UnixFsType.SYMLINK ? null : index;
         } catch (NoSuchEntryException none) {
             return null;
         }
     }
 
-    /** The rule of the root's {@code _redirects} file that applies to a missing path; null if there is none. */
-    RedirectRules.@Nullable Match redirect(List<String> names) throws IOException {
+    /** The rule of the root's {@code _redirects} file that the specification applies to a missing path; null if there is none. */
+    RedirectRules.@Nullable Match redirect(SiteUrl url) throws IOException {
         Cid file;
         try {
             file = find(List.of(RedirectRules.FILE)).target();
         } catch (NoSuchEntryException none) {
             return null;
         }
-        return reads.cache().redirects(file, () -> readRedirects(file)).match(names);
+        RedirectRules rules = rules(file, RedirectRules.Dialect.SPECIFICATION);
+        if (!rules.faults().isEmpty()) {
+            throw new HttpStatusException(
+                    500, "could not parse " + rules.faults().get(0).message());
+        }
+        return rules.match(url);
     }
 
-    private RedirectRules readRedirects(Cid file) throws IOException {
-        UnixFsStat stat = stat(file);
-        if (stat.isDirectory() || stat.type() == UnixFsType.SYMLINK) {
-            throw RedirectRules.invalid("it is not a file");
-        }
-        if (stat.fileBytes() > RedirectRules.MAX_BYTES) {
-            throw RedirectRules.invalid("redirects file size cannot exceed " + RedirectRules.MAX_BYTES
-                    + " bytes, and it has " + stat.fileBytes());
-        }
-        try (InputStream in = new UnixFsReader(reads.blocks()).open(file)) {
-            return RedirectRules.parse(in.readNBytes(RedirectRules.MAX_BYTES));
-        }
+    RedirectRules rules(Cid file, RedirectRules.Dialect dialect) throws IOException {
+        return reads.cache().redirects(file, dialect, () -> RedirectRules.read(reader(), file, dialect));
     }
 
     /** A source for the archive of a path, which refuses the blocked paths below it. */

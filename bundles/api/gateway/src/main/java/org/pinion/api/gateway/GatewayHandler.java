@@ -55,6 +55,11 @@ final class GatewayHandler {
         return request.header("cache-control").orElse("").contains("only-if-cached");
     }
 
+    /** Clients recognize a gateway by 200 or 412 for such a request. It gets no page, so it needs no origin and no trailing slash. */
+    static boolean isCacheProbe(Exchange.Request request) {
+        return request.method().equals("HEAD") && isOnlyIfCached(request);
+    }
+
     void answer(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
             throws IOException {
         Exchange.Request request = exchange.request();
@@ -76,6 +81,7 @@ final class GatewayHandler {
         ResponseFormat format = ResponseFormat.of(request);
         if (!mount.isIsolated()
                 && !format.kind().isVerifiable()
+                && !isCacheProbe(request)
                 && settings.subdomainHosts().contains(host.name())) {
             GatewayRedirects.toSubdomain(exchange, host, path.parsed());
             return;
@@ -97,7 +103,7 @@ final class GatewayHandler {
         SiteRoot root = names.resolve(path.parsed());
         sendContent(
                 exchange,
-                new GatewayRequest.Target(mount, path, root, format, deadline.epochSeconds()),
+                new GatewayRequest.Target(host, mount, path, root, format, deadline.epochSeconds()),
                 settings,
                 deadline);
     }
@@ -133,8 +139,10 @@ final class GatewayHandler {
         Denylist denylist = services.node().denylist();
         target.root().check(denylist, target.path().names());
         Cid root = target.root().path().root();
-        Pin pin = settings.scope() == Scope.CLUSTER && !root.multihash().equals(PROBE) ? pinned.require(root) : null;
         boolean cachedOnly = isOnlyIfCached(exchange.request());
+        Pin pin = settings.scope() == Scope.CLUSTER && !root.multihash().equals(PROBE)
+                ? requirePin(root, cachedOnly)
+                : null;
         // A response without a body reads no content, so only its lookups show that the blocks are available.
         boolean rereads = cachedOnly
                 || exchange.request().method().equals("HEAD")
@@ -143,11 +151,20 @@ final class GatewayHandler {
                 BlockFetcher fetcher =
                         new BlockFetcher(origin, deadline, cachedOnly || settings.scope() == Scope.LOCAL);
                 BlockFetcher local = new BlockFetcher(origin, deadline, true)) {
-            BlockSource blocks = pin == null ? fetcher : PinnedContent.within(pin, fetcher);
+            BlockSource blocks = pin == null ? fetcher : pinned.within(pin, fetcher);
             BlockSource linked = pin == null ? blocks : pinned.remembering(pin, blocks);
             ContentReads reads =
                     new ContentReads(blocks, linked, local, rereads ? LookupCache.NONE : lookups, denylist);
             new GatewayRequest(exchange, target, reads).answer();
+        }
+    }
+
+    /** Content outside the scope counts as not cached, whether or not the node stores it. */
+    private Pin requirePin(Cid root, boolean cachedOnly) {
+        try {
+            return pinned.require(root);
+        } catch (HttpStatusException e) {
+            throw cachedOnly && e.status() == 404 ? new HttpStatusException(412, String.valueOf(e.getMessage())) : e;
         }
     }
 }

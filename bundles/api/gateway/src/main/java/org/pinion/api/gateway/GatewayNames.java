@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.api.gateway.GatewaySettings.Scope;
@@ -31,6 +32,7 @@ import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.ResolvedName;
+import org.pinion.spi.names.SiteOptions;
 
 /** Resolves the names of one request, as far as the scope and the denylist allow. For one thread. */
 final class GatewayNames {
@@ -54,7 +56,7 @@ final class GatewayNames {
         IpfsPath root =
                 path.names().isEmpty() ? path : IpfsPath.parse(path.namespace().prefix() + path.rootText());
         if (root.namespace() != IpfsPath.Namespace.IPNS) {
-            return new SiteRoot(root, List.of(root), null);
+            return new SiteRoot(root, List.of(root), null, null);
         }
         denylist.check(path);
         String site = settings.sites().get(root.rootText());
@@ -66,19 +68,18 @@ final class GatewayNames {
     }
 
     private SiteRoot ofClusterName(IpfsPath host, String name) {
-        ClusterNames.Target target = services.clusterNames()
-                .get()
-                .find(name)
+        ClusterNames names = services.clusterNames().get();
+        ClusterNames.Target target = names.find(name)
                 .orElseThrow(() -> new HttpStatusException(
                         404, "the site " + host.rootText() + " has no content: its name has not been published yet"));
         IpfsPath content = IpfsPath.parse(target.path());
         IpfsPath key = IpfsPath.parse(IpfsPath.Namespace.IPNS.prefix() + target.ipnsName());
-        return new SiteRoot(content, List.of(host, key, content), target.ttl());
+        return new SiteRoot(content, List.of(host, key, content), target.ttl(), names.siteOptions(name));
     }
 
     private SiteRoot follow(IpfsPath requested, IpfsPath target) {
         if (target.namespace() != IpfsPath.Namespace.IPNS) {
-            return new SiteRoot(target, List.of(requested, target), SETTING_TTL);
+            return new SiteRoot(target, List.of(requested, target), SETTING_TTL, null);
         }
         denylist.check(target);
         ResolvedName resolved = await(services.node().names().resolve(target), target);
@@ -87,7 +88,15 @@ final class GatewayNames {
             aliases.add(0, requested);
         }
         aliases.add(resolved.path());
-        return new SiteRoot(resolved.path(), aliases, resolved.ttl());
+        return new SiteRoot(resolved.path(), aliases, resolved.ttl(), siteOptions(resolved));
+    }
+
+    /** The first key of the chain decides, so a foreign key stays foreign wherever it points. */
+    private @Nullable SiteOptions siteOptions(ResolvedName resolved) {
+        ClusterNames names = services.clusterNames().now();
+        return names == null || resolved.records().isEmpty()
+                ? null
+                : names.siteOptions(resolved.records().get(0).name()).orElse(null);
     }
 
     /**

@@ -19,6 +19,8 @@ import java.net.URISyntaxException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.api.common.Exchanges;
+import org.pinion.common.site.RedirectRules;
+import org.pinion.common.site.UrlText;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
@@ -91,17 +93,18 @@ final class GatewayRedirects {
 
     /** Sends the redirect of a {@code _redirects} rule. */
     static void byRule(Exchange exchange, RedirectRules.Match rule) throws IOException {
-        redirect(
-                exchange,
-                rule.status(),
-                rule.location(rawQuery(exchange.request()).replaceFirst("^\\?", "")));
+        redirect(exchange, rule.status(), rule.target());
     }
 
-    /** Redirects to the same URL with a trailing slash, against which the relative links of a page resolve. */
-    static void toTrailingSlash(Exchange exchange, GatewayPath path) throws IOException {
+    /** Redirects to the same URL with its trailing slash added or removed, so that the relative links of a page resolve. */
+    static void toggleTrailingSlash(Exchange exchange, GatewayPath path) throws IOException {
         Exchange.Request request = exchange.request();
         exchange.header("X-Ipfs-Path", path.text().replaceAll("[\\r\\n]", " "));
-        redirect(exchange, 301, rawPath(request) + "/" + rawQuery(request));
+        String raw = rawPath(request);
+        redirect(
+                exchange,
+                301,
+                (raw.endsWith("/") ? raw.substring(0, raw.length() - 1) : raw + "/") + rawQuery(request));
     }
 
     /** Browsers that have this gateway as their protocol handler for {@code ipfs://} send the whole URI. */
@@ -131,7 +134,8 @@ final class GatewayRedirects {
                 .replace("#", "%23");
     }
 
-    private static String rawQuery(Exchange.Request request) {
+    /** The query with its question mark; empty if there is none. */
+    static String rawQuery(Exchange.Request request) {
         int query = request.rawTarget().indexOf('?');
         return query < 0 ? "" : UrlText.escapeUnsafe(request.rawTarget().substring(query));
     }

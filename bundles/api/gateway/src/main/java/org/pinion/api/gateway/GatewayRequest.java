@@ -28,8 +28,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.ContentResponse;
 import org.pinion.api.common.MediaTypes;
+import org.pinion.common.site.RedirectRules;
+import org.pinion.common.site.SiteFiles;
+import org.pinion.common.site.SiteUrl;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.CodecRegistry;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.tar.UnixFsTar;
 import org.pinion.ipld.dag.tar.UnsafeEntryException;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
@@ -41,6 +45,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.names.SiteOptions;
 
 /** One request for content: resolves its path, chooses the representation and sends it. For one thread. */
 final class GatewayRequest {
@@ -72,7 +77,7 @@ final class GatewayRequest {
      *
      * @param now seconds since 1970, for archives of files without a modification time
      */
-    record Target(Mount mount, GatewayPath path, SiteRoot root, ResponseFormat format, long now) {}
+    record Target(RequestHost host, Mount mount, GatewayPath path, SiteRoot root, ResponseFormat format, long now) {}
 
     GatewayRequest(Exchange exchange, Target target, ContentReads reads) {
         this.exchange = exchange;
@@ -110,19 +115,38 @@ final class GatewayRequest {
         return resolved.target();
     }
 
+    private SiteUrl url() {
+        boolean hasSlash =
+                !path.names().isEmpty() && GatewayRedirects.rawPath(request).endsWith("/");
+        String query = GatewayRedirects.rawQuery(request);
+        return new SiteUrl(
+                target.host().origin(target.host().name()),
+                "/" + String.join("/", path.names()) + (hasSlash ? "/" : ""),
+                query.isEmpty() ? "" : query.substring(1));
+    }
+
     private void forBrowser() throws IOException {
+        SiteOptions options = root.options();
+        if (options != null && target.mount().isIsolated()) {
+            new SiteRouter(lookup, options, new SiteResponses()).answer(url());
+            return;
+        }
         Cid end;
         try {
             end = resolve();
         } catch (NoSuchEntryException missing) {
             // On the path gateway, a rule could redirect to any other site of the same origin.
-            RedirectRules.Match rule = target.mount().isIsolated() ? lookup.redirect(names) : null;
+            RedirectRules.Match rule = target.mount().isIsolated() ? lookup.redirect(url()) : null;
             if (rule == null) {
                 throw missing;
             }
             apply(rule);
             return;
         }
+        inRequestedFormat(end);
+    }
+
+    private void inRequestedFormat(Cid end) throws IOException {
         if (format.kind() == ResponseFormat.Kind.FILES) {
             byCodec(end);
         } else {
@@ -136,7 +160,11 @@ final class GatewayRequest {
             GatewayRedirects.byRule(exchange, rule);
             return;
         }
-        names = rule.names();
+        if (!rule.isLocal()) {
+            throw new HttpStatusException(
+                    500, "a rule of _redirects with status " + rule.status() + " must lead to a path of the same site");
+        }
+        names = IpfsPath.split(rule.path());
         status = rule.status();
         Cid end = resolve();
         boolean isDirectory = lookup.stat(end).isDirectory();
@@ -322,7 +350,7 @@ final class GatewayRequest {
         long seconds = mtime == null || root.ttl() != null ? 0 : mtime.seconds();
         ContentResponse response = response(
                 "\"" + shownAs + "\"",
-                root.caching(),
+                status != 200 && root.options() != null ? "no-store" : root.caching(),
                 seconds > 0 && seconds <= LATEST_SECONDS ? Instant.ofEpochSecond(seconds) : null);
         ByteRange range;
         if (status != 200) {
@@ -345,10 +373,10 @@ final class GatewayRequest {
     }
 
     private boolean redirectedToTrailingSlash() throws IOException {
-        boolean missing = !GatewayRedirects.rawPath(request).endsWith("/");
+        boolean missing = !GatewayRedirects.rawPath(request).endsWith("/") && !GatewayHandler.isCacheProbe(request);
         if (missing) {
             limitCachingOfRedirect();
-            GatewayRedirects.toTrailingSlash(exchange, path);
+            GatewayRedirects.toggleTrailingSlash(exchange, path);
         }
         return missing;
     }
@@ -385,6 +413,39 @@ final class GatewayRequest {
             response.header("Content-Type", MediaTypes.HTML)
                     .header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
                     .send(content);
+        }
+    }
+
+    private final class SiteResponses implements SiteRouter.Responses {
+        @Override
+        public void page(SiteFiles.Entry page, int code) throws IOException {
+            status = code;
+            resolved = lookup.pathTo(page);
+            names = page.paths().get(0);
+            if (MediaTypes.ofName(lastName()) == null) {
+                names = page.realPath();
+            }
+            // The ETag is the file's own: an index that is a link can change while its directory does not.
+            file(page.cid(), page.cid(), lastName());
+        }
+
+        @Override
+        public void redirect(RedirectRules.Match rule) throws IOException {
+            // A rule can depend on the scheme, and any client can send this header.
+            exchange.header("Vary", "X-Forwarded-Proto");
+            apply(rule);
+        }
+
+        @Override
+        public void toggleTrailingSlash() throws IOException {
+            limitCachingOfRedirect();
+            GatewayRedirects.toggleTrailingSlash(exchange, path);
+        }
+
+        @Override
+        public void plain(List<String> realPath) throws IOException {
+            names = realPath;
+            inRequestedFormat(resolve());
         }
     }
 }

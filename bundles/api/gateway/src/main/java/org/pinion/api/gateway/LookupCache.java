@@ -17,6 +17,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.site.RedirectRules;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.multiformats.Cid;
@@ -40,10 +41,20 @@ final class LookupCache {
     /** A file of rules has up to 64 KiB. */
     private static final int MAX_REDIRECT_FILES = 16;
 
+    /** Every request to one of the cluster's sites needs its rules, and foreign content must not evict them. */
+    private static final int MAX_SITE_RULES = 128;
+
     private final LazyCache<String, ResolvedPath> paths;
     private final LazyCache<Cid, UnixFsStat> stats;
     private final LazyCache<Cid, String> mediaTypes;
     private final LazyCache<Cid, RedirectRules> redirects;
+    private final LazyCache<Cid, RedirectRules> siteRules;
+    private final LazyCache<ChildKey, Child> children;
+
+    private record ChildKey(Cid directory, String name) {}
+
+    /** An entry of a directory. Its absence is cached too, because most requests to a site try names that do not exist. */
+    record Child(@Nullable Cid cid) {}
 
     /** Reads blocks to compute a value that is not cached. */
     interface Lookup<T> {
@@ -56,6 +67,8 @@ final class LookupCache {
         stats = new LazyCache<>(capacity);
         mediaTypes = new LazyCache<>(capacity);
         redirects = new LazyCache<>(Math.min(capacity, MAX_REDIRECT_FILES));
+        siteRules = new LazyCache<>(Math.min(capacity, MAX_SITE_RULES));
+        children = new LazyCache<>(capacity);
     }
 
     ResolvedPath path(String text, Lookup<ResolvedPath> lookup) throws IOException {
@@ -83,11 +96,27 @@ final class LookupCache {
         return stat;
     }
 
-    RedirectRules redirects(Cid file, Lookup<RedirectRules> lookup) throws IOException {
-        RedirectRules rules = redirects.get(file);
+    @Nullable
+    Cid child(Cid directory, String name, Lookup<Child> lookup) throws IOException {
+        ChildKey key = new ChildKey(directory, name);
+        Child child = children.get(key);
+        if (child == null) {
+            child = lookup.get();
+            if (name.length() <= MAX_PATH_CHARS
+                    && isShort(directory)
+                    && (child.cid() == null || isShort(child.cid()))) {
+                children.put(key, child);
+            }
+        }
+        return child.cid();
+    }
+
+    RedirectRules redirects(Cid file, RedirectRules.Dialect dialect, Lookup<RedirectRules> lookup) throws IOException {
+        LazyCache<Cid, RedirectRules> cache = dialect == RedirectRules.Dialect.NETLIFY ? siteRules : redirects;
+        RedirectRules rules = cache.get(file);
         if (rules == null) {
             rules = lookup.get();
-            redirects.put(file, rules);
+            cache.put(file, rules);
         }
         return rules;
     }

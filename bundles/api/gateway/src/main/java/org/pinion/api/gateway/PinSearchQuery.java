@@ -33,7 +33,9 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.ipfsnode.LocalPins;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.part.Parts;
@@ -67,7 +69,10 @@ public final class PinSearchQuery implements AutoCloseable {
     private final ReentrantLock searching = new ReentrantLock(true);
 
     /** Until when each block counts as not pinned. */
-    private final Map<Cid, Long> misses = Collections.synchronizedMap(new BoundedMap<>(MAX_MISSES, true));
+    private final Map<Search, Long> misses = Collections.synchronizedMap(new BoundedMap<>(MAX_MISSES, true));
+
+    /** Only this peer's own gateway serves its local pins. */
+    private record Search(Cid block, boolean withLocalPins) {}
 
     record Wanted(Cid cid) {}
 
@@ -81,7 +86,12 @@ public final class PinSearchQuery implements AutoCloseable {
     public PinSearchQuery(BundleContext context, @Reference Executors executors) {
         this.parts = new Parts(context);
         this.executors = executors;
-        new Queries(parts).answer(QUERY, (caller, request) -> answer(request.cid()));
+        new Queries(parts)
+                .answer(
+                        QUERY,
+                        (caller, request) -> answer(new Search(
+                                request.cid(),
+                                caller.equals(parts.of(Secrets.class).get().peerId()))));
     }
 
     @Deactivate
@@ -90,9 +100,10 @@ public final class PinSearchQuery implements AutoCloseable {
         parts.close();
     }
 
-    private Found answer(Cid block) {
+    private Found answer(Search wanted) {
+        Cid block = wanted.block();
         NodeBlocks stored = parts.of(NodeBlocks.class).now();
-        Long missUntil = misses.get(block);
+        Long missUntil = misses.get(wanted);
         // A CID that contains its block counts as stored, and anybody can make up any number of them.
         if (stored == null
                 || block.multihash().code() == Multihash.IDENTITY
@@ -108,7 +119,7 @@ public final class PinSearchQuery implements AutoCloseable {
                 return new Found(null, true);
             }
             try {
-                return new Found(search(block).orElse(null), null);
+                return new Found(search(wanted).orElse(null), null);
             } finally {
                 searching.unlock();
             }
@@ -120,21 +131,25 @@ public final class PinSearchQuery implements AutoCloseable {
         }
     }
 
-    private Optional<Cid> search(Cid block) {
+    private Optional<Cid> search(Search wanted) {
+        LocalPins local = parts.of(LocalPins.class).get();
         PinState pins = parts.of(PinState.class).get();
         long began = executors.nanoTime();
-        // The node also has pins that are in the trash, or that were made through its own API.
+        // The node also has pins that are in the trash.
         Optional<Cid> root = parts.of(NodeRetrieval.class)
                 .get()
                 .findPin(
-                        block,
+                        wanted.block(),
                         candidate -> pins.get(candidate)
                                 .filter(PinnedContent::isRecursive)
+                                .or(() -> wanted.withLocalPins()
+                                        ? local.get(candidate).filter(PinnedContent::isRecursive)
+                                        : Optional.empty())
                                 .isPresent(),
                         SEARCH_LIMIT);
         if (root.isEmpty()) {
             long now = executors.nanoTime();
-            misses.put(block, now + (now - began) * MISS_FACTOR);
+            misses.put(wanted, now + (now - began) * MISS_FACTOR);
         }
         return root;
     }

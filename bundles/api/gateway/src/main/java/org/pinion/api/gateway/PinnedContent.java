@@ -16,6 +16,9 @@ package org.pinion.api.gateway;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
@@ -31,7 +34,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
 
 /**
- * Decides whether the cluster pins a CID, as a root or as a block below one. There is no index from blocks to pins. Instead the
+ * Decides whether the cluster or an application of this peer pins a CID, as a root or as a block below one. There is no index from blocks to pins. Instead the
  * links of the blocks that were served are remembered, which is how a client that verifies blocks learns of them, and the peers
  * search their pins for any other. Thread-safe.
  */
@@ -56,12 +59,16 @@ final class PinnedContent {
 
     /** The pin of a CID in either version, preferably a recursive one; null if there is none. */
     static @Nullable Pin rootPin(PinState pins, Cid cid) {
-        Pin pin = pins.get(cid).orElse(null);
+        return inEitherVersion(pins::get, cid);
+    }
+
+    private static @Nullable Pin inEitherVersion(Function<Cid, Optional<Pin>> pins, Cid cid) {
+        Pin pin = pins.apply(cid).orElse(null);
         Multihash hash = cid.multihash();
         boolean hasTwoVersions =
                 cid.codec() == Cid.DAG_PB && hash.code() == Multihash.SHA2_256 && hash.digestSize() == 32;
         if ((pin == null || !isRecursive(pin)) && hasTwoVersions) {
-            return pins.get(cid.version() == 0 ? cid.toV1() : Cid.v0(hash)).orElse(pin);
+            return pins.apply(cid.version() == 0 ? cid.toV1() : Cid.v0(hash)).orElse(pin);
         }
         return pin;
     }
@@ -72,14 +79,13 @@ final class PinnedContent {
      * @throws HttpStatusException 404 if there is none, 429 if the peers are busy with other searches
      */
     Pin require(Cid cid) {
-        PinState pins = services.pins().get();
-        Pin pin = rootPin(pins, cid);
+        Pin pin = inEitherVersion(this::servedPin, cid);
         Link link = pin == null ? links.get(cid.multihash()) : null;
         if (link != null && (link.codec() == cid.codec() || cid.codec() == Cid.RAW)) {
-            pin = pins.get(link.pin()).filter(PinnedContent::isRecursive).orElse(null);
+            pin = servedPin(link.pin()).filter(PinnedContent::isRecursive).orElse(null);
         }
         if (pin == null) {
-            pin = search(cid, pins);
+            pin = search(cid);
         }
         if (pin == null) {
             throw new HttpStatusException(
@@ -88,7 +94,15 @@ final class PinnedContent {
         return pin;
     }
 
-    private @Nullable Pin search(Cid cid, PinState pins) {
+    /** The cluster's pin of a CID or the local one, preferably a recursive one. */
+    private Optional<Pin> servedPin(Cid cid) {
+        Optional<Pin> shared = services.pins().get().get(cid);
+        return shared.filter(PinnedContent::isRecursive)
+                .or(() -> services.node().localPins().get(cid))
+                .or(() -> shared);
+    }
+
+    private @Nullable Pin search(Cid cid) {
         PeerNames peers = services.peers().now();
         if (peers == null) {
             return null;
@@ -104,7 +118,7 @@ final class PinnedContent {
         Pin pin = responses.stream()
                 .flatMap(found -> Stream.ofNullable(found.pin()))
                 .findFirst()
-                .flatMap(pins::get)
+                .flatMap(this::servedPin)
                 .orElse(null);
         if (pin != null) {
             remember(cid, pin);
@@ -120,18 +134,34 @@ final class PinnedContent {
         }
     }
 
-    /** Limits a source to the blocks of a pin, given that its reader follows links from a block of that pin. */
-    static BlockSource within(Pin pin, BlockSource source) {
+    /**
+     * Limits a source to pinned blocks, given that its reader follows links from a block of the given pin. Below a direct pin, those are the
+     * blocks of other pins. The result is for one thread.
+     */
+    BlockSource within(Pin pin, BlockSource source) {
         if (isRecursive(pin)) {
             return source;
         }
+        Set<Cid> belowRecursive = BoundedMap.newSet(MAX_LINKS);
         return cid -> {
-            if (!cid.multihash().equals(pin.cid().multihash())) {
-                throw new HttpStatusException(
-                        404, "the cluster pins only the root block of " + pin.cid() + ", and not " + cid + " below it");
+            boolean coversLinks = belowRecursive.contains(cid)
+                    || (!cid.multihash().equals(pin.cid().multihash()) && isRecursive(require(cid)));
+            byte[] data = source.get(cid);
+            if (coversLinks) {
+                linksOf(cid, data).stream()
+                        .filter(child -> child.multihash().digestSize() <= MAX_DIGEST_BYTES)
+                        .forEach(belowRecursive::add);
             }
-            return source.get(cid);
+            return data;
         };
+    }
+
+    private static List<Cid> linksOf(Cid cid, byte[] data) {
+        try {
+            return cid.codec() == Cid.RAW ? List.of() : DagLinks.of(cid, data);
+        } catch (IllegalArgumentException undecodable) {
+            return List.of(); // a block whose links cannot be read can still be served
+        }
     }
 
     /** Remembers the links of the blocks of a pin that are read, because the client may ask for them next. */
@@ -141,13 +171,7 @@ final class PinnedContent {
         }
         return cid -> {
             byte[] data = source.get(cid);
-            try {
-                if (cid.codec() != Cid.RAW) {
-                    DagLinks.of(cid, data).forEach(child -> remember(child, pin));
-                }
-            } catch (IllegalArgumentException undecodable) {
-                return data; // a block whose links cannot be read can still be served
-            }
+            linksOf(cid, data).forEach(child -> remember(child, pin));
             return data;
         };
     }

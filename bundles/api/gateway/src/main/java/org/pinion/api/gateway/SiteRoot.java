@@ -18,6 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.denylist.Denylist;
+import org.pinion.spi.names.SiteOptions;
 
 /**
  * What the root of a request stands for.
@@ -25,9 +26,13 @@ import org.pinion.spi.denylist.Denylist;
  * @param path starts at a CID, and has names if the root is a name that points below a CID
  * @param aliases all paths of that root: the names that were followed, and then {@code path}
  * @param ttl how long the names may be cached; null if the root is a CID
+ * @param options null unless the root is one of the cluster's names, or a domain that leads to one
  */
 record SiteRoot(
-        IpfsPath path, List<IpfsPath> aliases, @Nullable Duration ttl) {
+        IpfsPath path,
+        List<IpfsPath> aliases,
+        @Nullable Duration ttl,
+        @Nullable SiteOptions options) {
     private static final String IMMUTABLE = "public, max-age=29030400, immutable";
 
     /** For generated pages, which change with the gateway's version. */

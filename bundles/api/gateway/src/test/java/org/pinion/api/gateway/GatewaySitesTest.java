@@ -19,6 +19,9 @@ import static org.pinion.itests.testkit.RunningNode.link;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.RunningNode;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.names.ClusterNames;
+import org.pinion.spi.state.PinState;
 
 /** Sites under their own hosts, with bad input. */
 class GatewaySitesTest {
@@ -204,5 +209,26 @@ class GatewaySitesTest {
         cids.forEach(cid -> cache.put(cid, new byte[1000]));
 
         assertThat(cids).filteredOn(cid -> cache.get(cid) != null).isEqualTo(cids.subList(1, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cluster,412", "local,200", "all,200"})
+    void aProbeOfTheCacheGets200Or412WithoutARedirect(String scope, int ifStored) throws Exception {
+        node.services().put(PinState.class, new TrackerFakes.State());
+        int gateway = node.openGateway(Map.of("scope", scope, "subdomain.hosts", new String[] {"gw.example"}));
+        assertThat(probe(gateway, Cid.v0(node.putDirectory().multihash()))).isEqualTo(ifStored);
+        assertThat(probe(gateway, Cid.parse(RunningNode.NOBODY_HAS))).isEqualTo(412);
+    }
+
+    private static int probe(int gateway, Cid cid) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + gateway + "/ipfs/" + cid))
+                .method("HEAD", HttpRequest.BodyPublishers.noBody())
+                .header("Cache-Control", "only-if-cached")
+                .header("X-Forwarded-Host", "gw.example")
+                .timeout(Duration.ofSeconds(60))
+                .build();
+        return RunningNode.CLIENT
+                .send(request, HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 }

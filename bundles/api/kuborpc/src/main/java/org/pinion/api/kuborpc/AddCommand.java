@@ -33,8 +33,6 @@ import org.pinion.ipld.dag.unixfs.FileImporter;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddSource.Entry;
 import org.pinion.spi.adder.AddSource.Kind;
@@ -48,11 +46,13 @@ final class AddCommand {
     private static final int MAX_ENTRIES = 200_000;
 
     private final EmbeddedNode node;
+    private final PinBackend pins;
     private final String profile;
 
     /** @param profile the import profile that counts where a call says nothing; empty = none */
-    AddCommand(EmbeddedNode node, String profile) {
+    AddCommand(EmbeddedNode node, PinBackend pins, String profile) {
         this.node = node;
+        this.pins = pins;
         this.profile = profile;
     }
 
@@ -242,8 +242,7 @@ final class AddCommand {
             Cid cid = root.cid();
             call.exchange().auditTarget(cid.toString());
             if (options.pin() && keep != null) {
-                PinOptions named = PinOptions.builder().name(options.pinName()).build();
-                EmbeddedNode.await(node.connector().pin(Pin.of(cid, named)), call.deadline());
+                pins.pin(cid, options.pinName(), call);
             }
         }
 

@@ -29,8 +29,6 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
@@ -43,9 +41,11 @@ final class BlockCommands {
     private static final int MIN_DIGEST_BYTES = 20;
 
     private final EmbeddedNode node;
+    private final PinBackend pins;
 
-    BlockCommands(EmbeddedNode node) {
+    BlockCommands(EmbeddedNode node, PinBackend pins) {
         this.node = node;
+        this.pins = pins;
     }
 
     List<Command> commands() {
@@ -88,7 +88,7 @@ final class BlockCommands {
                 Cid cid = address.of(data);
                 node.blocks().put(List.of(new Block(cid, data)), keep);
                 if (pin) {
-                    EmbeddedNode.await(node.connector().pin(Pin.of(cid, PinOptions.NONE)), call.deadline());
+                    pins.pin(cid, "", call);
                 }
                 out.put(KuboJson.object("Key", cids.of(cid), "Size", data.length));
             }

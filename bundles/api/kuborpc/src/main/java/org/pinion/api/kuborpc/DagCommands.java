@@ -39,8 +39,6 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
@@ -52,9 +50,11 @@ final class DagCommands {
     private static final int MAX_ROOTS = 100_000;
 
     private final EmbeddedNode node;
+    private final PinBackend pins;
 
-    DagCommands(EmbeddedNode node) {
+    DagCommands(EmbeddedNode node, PinBackend pins) {
         this.node = node;
+        this.pins = pins;
     }
 
     List<Command> commands() {
@@ -120,7 +120,7 @@ final class DagCommands {
                 Cid cid = Cid.v1(store, BlockCommands.accepted(Hashes.sum(hash, data)));
                 node.blocks().put(List.of(new Block(cid, data)), keep);
                 if (pin) {
-                    EmbeddedNode.await(node.connector().pin(Pin.of(cid, PinOptions.NONE)), call.deadline());
+                    pins.pin(cid, "", call);
                 }
                 out.put(KuboJson.object("Cid", link(cid)));
             }
@@ -250,7 +250,7 @@ final class DagCommands {
     private String pinned(Cid root, KuboCall call) throws IOException {
         try {
             PinCommands.requireLocal(node, root, true, call.deadline());
-            EmbeddedNode.await(node.connector().pin(Pin.of(root, PinOptions.NONE)), call.deadline());
+            pins.pin(root, "", call);
             return "";
         } catch (ClusterException | KuboApiException | DagWalkException e) {
             return String.valueOf(e.getMessage());

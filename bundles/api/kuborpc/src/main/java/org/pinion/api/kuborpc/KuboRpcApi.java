@@ -105,14 +105,17 @@ public final class KuboRpcApi implements HttpApi {
         workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
         NodeKeystore keys = new NodeKeystore(folder.own().resolve("ipfs"));
         KeyPublisher publisher = new KeyPublisher(keys, node::ipns, parts, executors);
+        PinBackend pins = SectionValues.of(section).flag("cluster_pins")
+                ? new ClusterPinBackend(node, parts)
+                : new NodePinBackend(node, parts);
         Map<String, Command> available = new TreeMap<>();
         Stream.of(
-                        new NodeCommands(node, section, available).commands(),
-                        new AddCommand(node, profile).commands(),
+                        new NodeCommands(node, parts, section, available).commands(),
+                        new AddCommand(node, pins, profile).commands(),
                         new FileCommands(node).commands(),
-                        new BlockCommands(node).commands(),
-                        new DagCommands(node).commands(),
-                        new PinCommands(node).commands(),
+                        new BlockCommands(node, pins).commands(),
+                        new DagCommands(node, pins).commands(),
+                        new PinCommands(node, pins).commands(),
                         new RefCommands(node).commands(),
                         new RepoCommands(node).commands(),
                         new SwarmCommands(node).commands(),

@@ -30,7 +30,10 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.ipfsnode.NodeRouting;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
 
 /** What the node says about itself. */
 final class NodeCommands {
@@ -48,11 +51,13 @@ final class NodeCommands {
             "/ipfs/ping/1.0.0");
 
     private final EmbeddedNode node;
+    private final Part<HttpListening> gateway;
     private final Map<String, Object> section;
     private final Map<String, Command> all;
 
-    NodeCommands(EmbeddedNode node, Map<String, Object> section, Map<String, Command> all) {
+    NodeCommands(EmbeddedNode node, Parts parts, Map<String, Object> section, Map<String, Command> all) {
         this.node = node;
+        this.gateway = parts.of(HttpListening.class, "(pinion.api=gateway)");
         this.section = section;
         this.all = all;
     }
@@ -148,12 +153,15 @@ final class NodeCommands {
     private Map<String, @Nullable Object> settings(KuboCall call) {
         IpfsId own = EmbeddedNode.await(node.connector().id(), call.deadline());
         RepoStat stat = EmbeddedNode.await(node.repo().stat(), call.deadline());
+        HttpListening listening = gateway.now();
         List<String> api = SectionValues.of(section).texts("listen_multiaddress");
         return KuboJson.object(
                 "Addresses",
                 KuboJson.object(
                         "API",
-                        api.size() == 1 ? api.get(0) : api,
+                        oneOrList(api),
+                        "Gateway",
+                        oneOrList(listening == null ? List.of() : texts(listening.addresses())),
                         "Swarm",
                         texts(node.network().listenAddresses())),
                 "Datastore",
@@ -165,6 +173,11 @@ final class NodeCommands {
                 "Routing",
                 KuboJson.object(
                         "Type", node.network().routing().map(NodeRouting::type).orElse("none")));
+    }
+
+    /** Kubo writes a single address as a string. */
+    private static Object oneOrList(List<String> addresses) {
+        return addresses.size() == 1 ? addresses.get(0) : addresses;
     }
 
     private void config(KuboCall call) throws IOException {

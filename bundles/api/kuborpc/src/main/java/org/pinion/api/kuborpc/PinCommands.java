@@ -40,17 +40,18 @@ import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.ipfsnode.NodeIntegrity;
 
-/** The node's own pins, not the cluster's. */
+/** The {@code pin} commands of administrators. */
 final class PinCommands {
     private static final long PROGRESS_NANOS = 500_000_000;
     private static final int MAX_NAME_BYTES = 255;
 
     private final EmbeddedNode node;
+    private final PinBackend pins;
 
-    PinCommands(EmbeddedNode node) {
+    PinCommands(EmbeddedNode node, PinBackend pins) {
         this.node = node;
+        this.pins = pins;
     }
 
     List<Command> commands() {
@@ -58,32 +59,22 @@ final class PinCommands {
                 Command.of("pin/add", this::add, "recursive", "name", "progress", "offline"),
                 Command.of("pin/rm", this::remove, "recursive"),
                 Command.of("pin/update", this::update, "unpin", "offline"),
-                Command.of("pin/ls", new PinListing(node)::list, "type", "quiet", "name", "stream", "names"),
+                Command.of("pin/ls", new PinListing(node, pins)::list, "type", "quiet", "name", "stream", "names"),
                 Command.of("pin/verify", call -> VerifyCommands.pins(node, call), "verbose", "quiet"));
     }
 
-    private static Pin pin(Cid cid, boolean recursive) {
+    private static Pin pin(Cid cid, boolean recursive, String name) {
         return Pin.of(
                 cid,
                 PinOptions.builder()
+                        .name(name)
                         .mode(recursive ? PinMode.RECURSIVE : PinMode.DIRECT)
                         .build());
     }
 
-    private IpfsPinStatus status(Cid cid, boolean recursive, KuboCall call) {
-        return status(node, cid, recursive, call);
-    }
-
-    /** As {@link #status}, but a damaged pin counts, so that it can be removed and is not replaced by mistake. */
-    private IpfsPinStatus recorded(Cid cid, boolean recursive, KuboCall call) {
-        return node.blocks() instanceof NodeIntegrity integrity
-                ? integrity.recordedStatus(cid)
-                : status(cid, recursive, call);
-    }
-
     /** How the node holds a CID, looked up in one way. */
     static IpfsPinStatus status(EmbeddedNode node, Cid cid, boolean recursive, KuboCall call) {
-        return EmbeddedNode.await(node.connector().pinStatus(pin(cid, recursive)), call.deadline());
+        return EmbeddedNode.await(node.connector().pinStatus(pin(cid, recursive, "")), call.deadline());
     }
 
     /** Refuses a name that is too long for a pin. */
@@ -109,12 +100,13 @@ final class PinCommands {
             check(roots, recursive, call, out);
             for (Cid root : roots) {
                 try {
-                    out.await(node.connector().pin(pin(root, recursive)));
+                    Pin pin = pin(root, recursive, name);
+                    out.await(pins.store(pin, call));
+                    pins.commit(pin, call);
                 } catch (KuboApiException | ClusterException e) {
                     String before = pinned.isEmpty() ? "" : "; pinned before it: " + String.join(" ", pinned);
                     throw new KuboApiException("pin: " + e.getMessage() + before, e);
                 }
-                node.pins().namePin(root, name);
                 pinned.add(cids.of(root));
             }
         }
@@ -152,7 +144,7 @@ final class PinCommands {
     private void check(List<Cid> roots, boolean recursive, KuboCall call, Progress out)
             throws IOException, InterruptedException {
         for (Cid root : roots) {
-            if (!recursive && recorded(root, true, call) == IpfsPinStatus.RECURSIVE) {
+            if (!recursive && pins.recorded(root, call) == IpfsPinStatus.RECURSIVE) {
                 throw new KuboApiException("pin: " + root + " already pinned recursively");
             }
         }
@@ -226,17 +218,17 @@ final class PinCommands {
             roots = PathArgument.resolve(call.pathsOfPins(call.args("ipfs-path")), blocks);
         }
         for (Cid root : roots) {
-            boolean whole = recorded(root, true, call) == IpfsPinStatus.RECURSIVE;
+            boolean whole = pins.recorded(root, call) == IpfsPinStatus.RECURSIVE;
             if (whole && !recursive) {
                 throw new KuboApiException(root + " is pinned recursively");
             }
-            if (!whole && recorded(root, false, call) != IpfsPinStatus.DIRECT) {
+            if (!whole && pins.recorded(root, call) != IpfsPinStatus.DIRECT) {
                 String which = roots.size() == 1 ? "" : ": " + root + "; nothing was unpinned";
                 throw new KuboApiException("not pinned or pinned indirectly" + which);
             }
         }
         for (Cid root : new LinkedHashSet<>(roots)) {
-            EmbeddedNode.await(node.connector().unpin(root), call.deadline());
+            pins.unpin(root, call);
         }
         Reply.single(call, KuboJson.object("Pins", roots.stream().map(cids::of).toList()));
     }
@@ -250,23 +242,17 @@ final class PinCommands {
         try (BlockFetcher blocks = call.blocks(node)) {
             Cid from = PathArgument.resolve(call.pathsOfPins(args.subList(0, 1)).get(0), blocks);
             Cid to = PathArgument.resolve(call.path(args.get(1)), blocks);
-            if (recorded(from, true, call) != IpfsPinStatus.RECURSIVE) {
+            if (pins.recorded(from, call) != IpfsPinStatus.RECURSIVE) {
                 throw new KuboApiException("'from' cid was not recursively pinned already");
             }
             if (!from.equals(to)) {
-                if (status(to, true, call) == IpfsPinStatus.RECURSIVE) {
+                if (pins.isListed(to, IpfsPinStatus.RECURSIVE, call)) {
                     throw new KuboApiException("'to' cid was already recursively pinned");
                 }
                 checkOffline(to, true, call);
-                CompletableFuture<Void> pinning = node.connector().pin(pin(to, true));
-                try {
-                    EmbeddedNode.await(pinning, call.deadline());
-                } finally {
-                    pinning.cancel(false);
-                }
-                node.pins().namePin(to, node.pins().pinName(from));
+                pins.pin(to, pins.name(from, call), call);
                 if (call.flag("unpin", true)) {
-                    EmbeddedNode.await(node.connector().unpin(from), call.deadline());
+                    pins.unpin(from, call);
                 }
             }
             Reply.single(call, KuboJson.object("Pins", List.of(cids.of(from), cids.of(to))));

@@ -33,12 +33,14 @@ import org.pinion.spi.http.CidText;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
-/** {@code pin/ls}: the node's own pins. */
+/** {@code pin/ls} for administrators. */
 final class PinListing {
     private final EmbeddedNode node;
+    private final PinBackend pins;
 
-    PinListing(EmbeddedNode node) {
+    PinListing(EmbeddedNode node, PinBackend pins) {
         this.node = node;
+        this.pins = pins;
     }
 
     /** Answers the command. */
@@ -91,7 +93,7 @@ final class PinListing {
         }
 
         void row(Cid cid, String type) throws IOException {
-            String name = names && !type.startsWith("indirect") ? node.pins().pinName(cid) : "";
+            String name = names && !type.startsWith("indirect") ? pins.name(cid, call) : "";
             if (!name.contains(part)) {
                 return;
             }
@@ -119,10 +121,10 @@ final class PinListing {
 
     private void listAll(String type, KuboCall call, Listing out) throws IOException {
         if (type.equals("recursive") || type.equals("all")) {
-            forEach(IpfsPinStatus.RECURSIVE, cid -> out.row(cid, "recursive"));
+            pins.list(IpfsPinStatus.RECURSIVE, call, cid -> out.row(cid, "recursive"));
         }
         if (type.equals("direct") || type.equals("all")) {
-            forEach(IpfsPinStatus.DIRECT, cid -> out.row(cid, "direct"));
+            pins.list(IpfsPinStatus.DIRECT, call, cid -> out.row(cid, "direct"));
         }
         if (type.equals("indirect") || type.equals("all")) {
             indirect(call, out);
@@ -132,46 +134,33 @@ final class PinListing {
     /** What is below recursive pins and no pin itself. */
     private void indirect(KuboCall call, Listing out) throws IOException {
         VisitedCids roots = new VisitedCids();
-        forEach(IpfsPinStatus.RECURSIVE, roots::add);
-        forEach(IpfsPinStatus.DIRECT, roots::add);
+        pins.list(IpfsPinStatus.RECURSIVE, call, roots::add);
+        pins.list(IpfsPinStatus.DIRECT, call, roots::add);
         try (BlockFetcher blocks = BlockFetcher.ofPins(node, call.deadline())) {
             DagWalker walker = new DagWalker(blocks);
-            forEach(
-                    IpfsPinStatus.RECURSIVE,
-                    root -> walker.walk(root, (cid, data) -> {
+            pins.list(IpfsPinStatus.RECURSIVE, call, root -> {
+                if (isOnNode(root, call)) {
+                    walker.walk(root, (cid, data) -> {
                         if (!roots.contains(cid)) {
                             out.row(cid, "indirect");
                         }
-                    }));
+                    });
+                }
+            });
         }
     }
 
-    /** Takes roots. */
-    interface RootVisitor {
-        void root(Cid cid) throws IOException;
-    }
-
-    private void forEach(IpfsPinStatus kind, RootVisitor visitor) throws IOException {
-        forEach(node, kind, visitor);
-    }
-
-    /** Visits the roots that are pinned in that way. */
-    static void forEach(EmbeddedNode node, IpfsPinStatus kind, RootVisitor visitor) throws IOException {
-        try (Cursor<IpfsPin> pins = node.connector().pins(EnumSet.of(kind))) {
-            for (IpfsPin pin = pins.next(); pin != null; pin = pins.next()) {
-                visitor.root(pin.cid());
-            }
-        }
+    /** The copies of a cluster pin may all be on other peers. */
+    private boolean isOnNode(Cid root, KuboCall call) {
+        return PinCommands.status(node, root, true, call) == IpfsPinStatus.RECURSIVE;
     }
 
     /** How one CID is pinned. */
     private String look(Cid cid, String text, String type, KuboCall call) throws IOException {
-        if ((type.equals("recursive") || type.equals("all"))
-                && PinCommands.status(node, cid, true, call) == IpfsPinStatus.RECURSIVE) {
+        if ((type.equals("recursive") || type.equals("all")) && pins.isListed(cid, IpfsPinStatus.RECURSIVE, call)) {
             return "recursive";
         }
-        if ((type.equals("direct") || type.equals("all"))
-                && PinCommands.status(node, cid, false, call) == IpfsPinStatus.DIRECT) {
+        if ((type.equals("direct") || type.equals("all")) && pins.isListed(cid, IpfsPinStatus.DIRECT, call)) {
             return "direct";
         }
         String through = type.equals("indirect") || type.equals("all") ? holder(cid, call) : "";
@@ -185,10 +174,10 @@ final class PinListing {
     private String holder(Cid wanted, KuboCall call) throws IOException {
         VisitedCids seen = new VisitedCids();
         try (BlockFetcher blocks = BlockFetcher.ofPins(node, call.deadline());
-                Cursor<IpfsPin> pins = node.connector().pins(EnumSet.of(IpfsPinStatus.RECURSIVE))) {
+                Cursor<IpfsPin> stored = node.connector().pins(EnumSet.of(IpfsPinStatus.RECURSIVE))) {
             DagWalker walker = new DagWalker(blocks, seen::add);
-            for (IpfsPin pin = pins.next(); pin != null; pin = pins.next()) {
-                if (!pin.cid().equals(wanted)) {
+            for (IpfsPin pin = stored.next(); pin != null; pin = stored.next()) {
+                if (!pin.cid().equals(wanted) && pins.recorded(pin.cid(), call) == IpfsPinStatus.RECURSIVE) {
                     walker.walk(pin.cid(), (cid, data) -> call.deadline().left());
                     if (seen.contains(wanted)) {
                         return call.cids().of(pin.cid());

@@ -38,6 +38,7 @@ import org.pinion.ipld.dag.BlockCodec;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.RunningNode;
+import org.pinion.spi.pintracker.UnpinRetention;
 
 /** The commands of Kubo's RPC API over HTTP. */
 class RpcCommandsTest {
@@ -258,5 +259,17 @@ class RpcCommandsTest {
                 HttpResponse.BodyHandlers.ofByteArray());
         assertThat(get.statusCode()).isEqualTo(405);
         assertThat(get.headers().firstValue("allow")).contains("OPTIONS, POST");
+    }
+
+    @Test
+    void unpinningALocalPinLeavesTheCopyOfTheTrash() throws Exception {
+        String cid = node.putFile("also in the trash").toString();
+        node.call("pin/add?arg=" + cid);
+        node.services().put(UnpinRetention.class, kept -> kept.toString().equals(cid));
+
+        node.call("pin/rm?arg=" + cid);
+        assertThat(node.call("pin/ls?type=recursive")).contains(cid);
+        node.call("pin/rm?arg=" + cid);
+        assertThat(node.call("pin/ls?type=recursive")).doesNotContain(cid);
     }
 }

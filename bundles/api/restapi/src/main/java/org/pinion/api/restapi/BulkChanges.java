@@ -33,6 +33,7 @@ import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
@@ -41,7 +42,11 @@ import org.pinion.spi.part.Part;
 final class BulkChanges {
     /** The services that a request uses. */
     record Services(
-            CallerPart<Pinset> pinset, CallerPart<PinMerger> merger, Part<IpfsSwarm> swarm, InstantSource clock) {}
+            CallerPart<Pinset> pinset,
+            CallerPart<PinMerger> merger,
+            Part<IpfsSwarm> swarm,
+            Part<IpfsBlocks> blocks,
+            InstantSource clock) {}
 
     /** What an entry does to the pin set. */
     enum Change {

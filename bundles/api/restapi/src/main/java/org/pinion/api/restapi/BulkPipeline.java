@@ -17,11 +17,11 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -29,11 +29,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Waits;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.lists.ListItem;
+import org.pinion.lists.ListReport;
+import org.pinion.lists.ListSelection;
 import org.pinion.lists.PinListReader;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.PinParameters;
 
@@ -50,19 +55,22 @@ final class BulkPipeline {
     private record Pending<T>(ListItem item, @Nullable Cid cid, CompletableFuture<T> future, long startNanos) {}
 
     private final BulkChanges changes;
+    private final @Nullable PathPins paths;
     private final BulkResponse response;
     private final Executors executors;
     private final Deque<Pending<Cid>> resolving = new ArrayDeque<>();
     private final Deque<Pending<BulkChanges.Outcome>> changing = new ArrayDeque<>();
-    private final Set<Cid> changingCids = new HashSet<>();
+    private final Map<Cid, CompletableFuture<?>> changingCids = new HashMap<>();
 
-    BulkPipeline(BulkChanges changes, BulkResponse response, Executors executors) {
+    /** A request that unpins has no {@code paths}. */
+    BulkPipeline(BulkChanges changes, @Nullable PathPins paths, BulkResponse response, Executors executors) {
         this.changes = changes;
+        this.paths = paths;
         this.response = response;
         this.executors = executors;
     }
 
-    void run(InputStream body, @Nullable Charset charset) throws IOException {
+    void run(InputStream body, @Nullable Charset charset, ListSelection selection) throws IOException {
         InputStream flushing = new FilterInputStream(body) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
@@ -74,9 +82,9 @@ final class BulkPipeline {
                 return in.read(target, offset, length);
             }
         };
-        List<String> notes = PinListReader.read(flushing, charset, executors.clock(), this::accept);
+        ListReport report = PinListReader.read(flushing, charset, selection, executors.clock(), this::accept);
         drain();
-        response.finish(notes);
+        response.finish(report);
     }
 
     private void accept(ListItem item) {
@@ -115,10 +123,12 @@ final class BulkPipeline {
 
     private CompletableFuture<BulkChanges.Outcome> start(ListItem.Entry entry, Cid cid) {
         // A CID that is listed twice has to see its first change, or it would not keep those options.
-        while (!changingCids.add(cid)) {
+        while (changingCids.containsKey(cid)) {
             finishOldest();
         }
-        return attempt(() -> changes.start(entry, cid));
+        CompletableFuture<BulkChanges.Outcome> outcome = attempt(() -> changes.start(entry, cid));
+        changingCids.put(cid, outcome);
+        return outcome;
     }
 
     private void finishOldest() {
@@ -126,15 +136,48 @@ final class BulkPipeline {
         long line = pending.item.line();
         if (pending.item instanceof ListItem.Invalid invalid) {
             response.failed(line, null, PinParameters.bad(invalid.reason()));
-        } else if (pending.item instanceof ListItem.Indirect) {
-            response.skipped(line);
-        } else {
+        } else if (pending.item instanceof ListItem.Skipped skipped) {
+            response.skipped(skipped);
+        } else if (pending.item instanceof ListItem.LeftOut leftOut) {
+            response.leftOut(leftOut);
+        } else if (pending.item instanceof ListItem.Incomplete incomplete) {
+            response.incomplete(incomplete);
+        } else if (pending.item instanceof ListItem.Entry entry) {
             try {
-                response.succeeded(line, await(pending));
+                BulkChanges.Outcome outcome = await(pending);
+                if (!entry.path().names().isEmpty()) {
+                    keepPath(entry.path(), outcome.pin());
+                }
+                response.succeeded(line, outcome);
             } catch (ExecutionException e) {
                 response.failed(line, pending.cid, ClusterException.of(e));
             }
             changingCids.remove(pending.cid);
+        }
+    }
+
+    private void keepPath(IpfsPath path, Pin target) throws ExecutionException {
+        if (paths == null) {
+            response.unpinnedPath();
+            return;
+        }
+        try {
+            for (Cid block : paths.blocksAlong(path, target.cid())) {
+                // A later item can be this very block, whose pin has to be seen.
+                CompletableFuture<?> listed = changingCids.get(block);
+                if (listed != null) {
+                    Waits.await(
+                            listed.handle((outcome, failure) -> true),
+                            Duration.ofSeconds(WAIT_SECONDS),
+                            "pinning " + block);
+                }
+                if (paths.keep(block, path, target.options())) {
+                    response.pinnedPathBlock();
+                }
+            }
+        } catch (ClusterException e) {
+            throw new ExecutionException(new ClusterException(
+                    e.code(), "only the content is kept, and not its path " + path + ": " + e.getMessage(), e));
         }
     }
 

@@ -13,14 +13,20 @@
  */
 package org.pinion.api.restapi;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.lists.ListItem;
+import org.pinion.lists.ListReport;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
@@ -36,9 +42,14 @@ final class BulkResponse {
     private final boolean hasSummary;
     private final boolean isQuiet;
     private final Map<BulkChanges.Change, Long> changes = new EnumMap<>(BulkChanges.Change.class);
+    private final Map<String, Long> skipReasons = new TreeMap<>();
     private long succeeded;
     private long skipped;
     private long failed;
+    private long leftOut;
+    private long pathPins;
+    private boolean isIncomplete;
+    private boolean hasUnpinnedPaths;
     private long progressNanos;
     private boolean hasLines;
 
@@ -70,13 +81,41 @@ final class BulkResponse {
         reportProgress();
     }
 
-    void skipped(long line) {
+    void skipped(ListItem.Skipped item) {
         skipped++;
+        String reason = key(item.reason()).replace('_', ' ');
+        skipReasons.merge(reason, 1L, Long::sum);
         if (!isQuiet) {
-            begin(line, null).raw(",\"skipped\":\"indirect pin\"");
+            begin(item.line(), null)
+                    .raw(",\"skipped\":")
+                    .quoted(item.reason() == ListItem.SkipReason.INDIRECT ? "indirect pin" : reason);
             end();
         }
         reportProgress();
+    }
+
+    /** It is a failure too, so that a client that knows only those does not report success. */
+    void leftOut(ListItem.LeftOut item) {
+        leftOut++;
+        Cid cid = item.path().bareCid().orElse(null);
+        failed(
+                item.line(),
+                cid,
+                PinParameters.bad((cid == null ? item.path() + ": " : "") + "left out, in the field "
+                        + ContentReferences.quote(item.field())));
+    }
+
+    void incomplete(ListItem.Incomplete item) {
+        isIncomplete = true;
+        failed(item.line(), null, PinParameters.bad(item.evidence()));
+    }
+
+    void pinnedPathBlock() {
+        pathPins++;
+    }
+
+    void unpinnedPath() {
+        hasUnpinnedPaths = true;
     }
 
     void failed(long line, @Nullable Cid cid, ClusterException failure) {
@@ -98,9 +137,14 @@ final class BulkResponse {
     }
 
     /** Ends the response after the last result. */
-    void finish(List<String> notes) {
+    void finish(ListReport report) {
+        List<String> notes = new ArrayList<>(report.notes());
+        if (hasUnpinnedPaths) {
+            notes.add("direct pins along the paths stay, because other paths may need them; they have the metadata key "
+                    + PinMerge.PATH_KEY);
+        }
         if (hasSummary) {
-            summary(true, notes);
+            summary(true, notes, report.fields());
         }
         out.finish();
         if (hasLines) {
@@ -112,18 +156,22 @@ final class BulkResponse {
 
     private void reportProgress() {
         if (hasSummary && executors.nanoTime() - progressNanos >= PROGRESS_NANOS) {
-            summary(false, List.of());
+            summary(false, List.of(), Map.of());
             out.finish();
             progressNanos = executors.nanoTime();
         }
     }
 
-    private void summary(boolean done, List<String> notes) {
+    private void summary(boolean done, List<String> notes, Map<String, Long> fields) {
         JsonBuffer json = out.buffer().raw("{\"summary\":{\"done\":").bool(done);
         for (BulkChanges.Change change : BulkChanges.Change.values()) {
             json.raw(',').quoted(key(change)).raw(':').number(changes.getOrDefault(change, 0L));
         }
         json.raw(",\"skipped\":").number(skipped).raw(",\"failed\":").number(failed);
+        json.raw(",\"left_out\":").number(leftOut).raw(",\"incomplete\":").bool(isIncomplete);
+        json.raw(",\"path_pins\":").number(pathPins);
+        json.raw(",\"skip_reasons\":").object(skipReasons, JsonBuffer::number);
+        json.raw(",\"fields\":").object(fields, JsonBuffer::number);
         json.raw(",\"notes\":").array(notes, JsonBuffer::string).raw('}');
         end();
     }
@@ -142,7 +190,7 @@ final class BulkResponse {
         out.endLine();
     }
 
-    private static String key(BulkChanges.Change change) {
-        return change.name().toLowerCase(Locale.ROOT);
+    private static String key(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
+import org.pinion.lists.ListSelection;
 import org.pinion.lists.PinCsv;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
@@ -34,6 +35,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Parts;
 
@@ -43,6 +45,12 @@ final class BulkRoutes {
             Parameter.query("dry-run", ApiSchema.BOOLEAN, "Reports what would change, and changes nothing"),
             Parameter.query("summary", ApiSchema.BOOLEAN, "Adds a line with the counts every second and at the end"),
             Parameter.query("quiet", ApiSchema.BOOLEAN, "Omits the results of the items that did not fail"),
+            Parameter.query(
+                    "field",
+                    ApiSchema.arrayOf(ApiSchema.STRING),
+                    "Uses only the CIDs in this column or JSON field; can be repeated"),
+            Parameter.query("all-fields", ApiSchema.BOOLEAN, "Uses the CIDs in every column or JSON field"),
+            Parameter.query("partial", ApiSchema.BOOLEAN, "Accepts a list that is only a part of an export"),
             Parameter.query(
                     "charset",
                     ApiSchema.STRING,
@@ -57,6 +65,7 @@ final class BulkRoutes {
                 new CallerPart<>(parts, Pinset.class),
                 new CallerPart<>(parts, PinMerger.class),
                 parts.of(IpfsSwarm.class),
+                parts.of(IpfsBlocks.class),
                 executors.clock());
         this.pins = pins;
         this.executors = executors;
@@ -102,14 +111,28 @@ final class BulkRoutes {
 
     private CompletionStage<Void> change(Exchange exchange, boolean pinning) throws IOException {
         BulkChanges changes = new BulkChanges(services, exchange, pinning);
+        ListSelection selection = selection(exchange.request(), pinning);
+        PathPins paths = pinning ? new PathPins(services, exchange.caller(), changes.isDryRun()) : null;
         BulkResponse response = new BulkResponse(exchange, executors, pinning);
         try {
-            new BulkPipeline(changes, response, executors)
-                    .run(exchange.body(), charset(exchange.request().parameter("charset")));
+            new BulkPipeline(changes, paths, response, executors)
+                    .run(exchange.body(), charset(exchange.request().parameter("charset")), selection);
         } finally {
             exchange.auditTarget(response.counts() + (changes.isDryRun() ? " (dry run)" : ""));
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    private static ListSelection selection(Exchange.Request request, boolean pinning) {
+        List<String> fields = request.query().getOrDefault("field", List.of());
+        boolean all = PinParameters.bool(request, "all-fields", false);
+        if (all && !fields.isEmpty()) {
+            throw PinParameters.bad("give either field or all-fields, not both");
+        }
+        if (fields.contains("")) {
+            throw PinParameters.bad("parameter field invalid: it needs the name of a column or JSON field");
+        }
+        return new ListSelection(fields, all, PinParameters.bool(request, "partial", false), !pinning);
     }
 
     private static @Nullable Charset charset(String name) {

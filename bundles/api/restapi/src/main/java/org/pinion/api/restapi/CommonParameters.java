@@ -43,14 +43,14 @@ final class CommonParameters {
             query("replication-min", INTEGER, "The minimum number of replicas; 0 = default, -1 = every peer"),
             query("replication-max", INTEGER, "The maximum number of replicas; 0 = default, -1 = every peer"),
             query("shard-size", INTEGER.with("minimum", 0), "The size of a shard in bytes"),
-            query("user-allocations", STRING, "Preferred peers, separated by commas"),
+            query("user-allocations", ReferenceBinder.PEERS, "Preferred peers, separated by commas"),
             query("require", STRING, "Only peers with TAG=VALUE or peer=NAME, separated by commas (Pinion)"),
             query("exclude", STRING, "No peers with TAG=VALUE or peer=NAME, separated by commas (Pinion)"),
             query("spread", STRING, "The tag to spread the copies over (Pinion)"),
             query("expire-at", TIME, "When the pin expires"),
             query("expire-in", STRING, "How long until the pin expires, such as 1h30m; at least 1s"),
             query("meta", METADATA, "Metadata: one parameter meta-KEY=VALUE for each entry"),
-            query("pin-update", Schemas.CID, "The pin that this one updates"),
+            query("pin-update", ApiSchema.CID, "The pin that this one updates"),
             query("origins", STRING, "Addresses of IPFS nodes that have the content, with /p2p/, separated by commas"));
 
     /** What {@link Listing#of} reads. */

@@ -31,16 +31,18 @@ class ForwardingExchange implements Exchange {
     private final Request request;
 
     ForwardingExchange(Exchange exchange, Map<String, String> variables, Map<String, List<String>> headers) {
+        this(exchange, variables, exchange.request().query(), headers);
+    }
+
+    ForwardingExchange(
+            Exchange exchange,
+            Map<String, String> variables,
+            Map<String, List<String>> query,
+            Map<String, List<String>> headers) {
         Request original = exchange.request();
         this.exchange = exchange;
         this.request = new Request(
-                original.method(),
-                original.path(),
-                variables,
-                original.query(),
-                headers,
-                original.rawTarget(),
-                original.remote());
+                original.method(), original.path(), variables, query, headers, original.rawTarget(), original.remote());
     }
 
     @Override

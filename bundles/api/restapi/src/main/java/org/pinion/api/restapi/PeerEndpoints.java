@@ -73,6 +73,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
 
     private final Executors executors;
     private final Parts parts;
+    private final ReferenceBinder references;
     private final PinRoutes pins;
     private final EventStreams events;
     private final List<Endpoint> builtIn;
@@ -88,6 +89,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
     public PeerEndpoints(BundleContext context, @Reference Executors executors) {
         this.executors = executors;
         this.parts = new Parts(context);
+        this.references = new ReferenceBinder(parts);
         this.pins = new PinRoutes(parts, executors);
         this.events = new EventStreams(parts, executors);
         StatusRoutes statuses = new StatusRoutes(parts, pins, executors);
@@ -197,9 +199,10 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
     }
 
     private Route route(Endpoint endpoint) {
-        Route.Handler handler = endpoint.rawHandler()
+        Route.Handler declared = endpoint.rawHandler()
                 .orElseGet(() ->
                         new JsonHandlerAdapter(endpoint, endpoint.jsonHandler().orElseThrow(), executors));
+        Route.Handler handler = references.bind(endpoint, declared);
         Route.Access access = endpoint.permission() == Permission.NONE ? Route.Access.ANYONE : Route.Access.USERS;
         return new Route(
                 endpoint.name(),

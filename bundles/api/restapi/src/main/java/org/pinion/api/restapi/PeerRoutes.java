@@ -82,7 +82,7 @@ final class PeerRoutes {
                                 "Lists cluster-wide settings that differ on another peer")
                         .tag(Tags.PINION)
                         .permission(Permission.ADMIN)
-                        .parameters(Parameter.path("peer", "A peer ID"))
+                        .parameters(Parameter.path("peer", ApiSchema.PEER, "The name or ID of a peer"))
                         .response(Payload.json(ApiSchema.arrayOf(Schemas.SETTING_DIFFERENCE)))
                         .raw(this::compare),
                 Endpoint.post("PeerAdd", "/peers", "Adds a peer to the cluster")

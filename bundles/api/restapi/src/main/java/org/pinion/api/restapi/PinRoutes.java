@@ -26,6 +26,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
@@ -213,16 +214,33 @@ final class PinRoutes implements AutoCloseable {
         return Replies.document(exchange, 200, out -> SizeLookup.pins(lookup).accept(out, pin));
     }
 
+    /** An edit that names no mode must not count as a recursive request, which replaces a pin along a listed path. */
+    private CompletionStage<PinMerger.Result> edit(Caller caller, Pin given, PinMerge merge) {
+        return pinset.call(caller, pins -> {
+            boolean staysDirect = merge.keepsMode()
+                    && pins.get(given.cid())
+                            .filter(stored -> stored.options().metadata().containsKey(PinMerge.PATH_KEY))
+                            .isPresent();
+            Pin pin = staysDirect
+                    ? Pin.of(
+                            given.cid(),
+                            given.options().toBuilder().mode(PinMode.DIRECT).build())
+                    : given;
+            return merger.call(caller, editor -> editor.edit(pin, merge));
+        });
+    }
+
     private CompletionStage<Void> pin(Exchange exchange) {
         Cid cid = hash(exchange);
         PinOptions options = options(exchange);
         PinMerge merge = MergeParameters.of(exchange.request());
         if (merge != null) {
             Pin pin = Pin.of(cid, options);
-            boolean edits = MergeParameters.isEdit(exchange.request());
             return merged(
                     exchange,
-                    merger.call(exchange.caller(), pins -> edits ? pins.edit(pin, merge) : pins.merge(pin, merge)));
+                    MergeParameters.isEdit(exchange.request())
+                            ? edit(exchange.caller(), pin, merge)
+                            : merger.call(exchange.caller(), pins -> pins.merge(pin, merge)));
         }
         return Replies.later(
                 exchange,

@@ -258,6 +258,11 @@ final class Schemas {
             .field("removed", INTEGER)
             .field("skipped", INTEGER)
             .field("failed", INTEGER)
+            .field("left_out", INTEGER.describedAs("The failures that are CIDs in a field that has to be chosen"))
+            .field("incomplete", BOOLEAN.describedAs("Whether one failure is that the list lacks pages of an export"))
+            .field("path_pins", INTEGER.describedAs("Direct pins that were added or strengthened along listed paths"))
+            .field("skip_reasons", ApiSchema.mapOf(INTEGER))
+            .field("fields", ApiSchema.mapOf(INTEGER).describedAs("The number of CIDs in each of the first 20 fields"))
             .field("notes", ApiSchema.arrayOf(STRING))
             .named("BulkSummary");
     static final ApiSchema BULK_RESULT = OBJECT.optionalField(

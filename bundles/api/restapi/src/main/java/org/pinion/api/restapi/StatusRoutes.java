@@ -93,7 +93,9 @@ final class StatusRoutes {
                                 "Reconciles one pin with the IPFS node and returns its status")
                         .tag(Tags.PINION)
                         .permission(Permission.WRITE)
-                        .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
+                        .parameters(
+                                Parameter.path("hash", ApiSchema.CID, "The CID or name of a pin"),
+                                CommonParameters.LOCAL)
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
                         .raw(this::sync));
     }

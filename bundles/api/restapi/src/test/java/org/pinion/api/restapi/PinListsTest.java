@@ -20,12 +20,15 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,11 +41,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.cli.ctl.Ctl;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.dag.unixfs.DirectoryBuilder;
+import org.pinion.ipld.dag.unixfs.ImportOptions;
+import org.pinion.ipld.dag.unixfs.PathResolver;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.ipfsconnector.IpfsSwarm;
 
 /** Lists of CIDs through the real API and ctl. The formats themselves are tested in the bundle {@code lists}. */
 class PinListsTest {
@@ -228,6 +242,152 @@ class PinListsTest {
             assertThat(received).hasValue(0);
         } finally {
             old.stop(0);
+        }
+    }
+
+    @Test
+    void aPeerThatWouldIgnoreTheChoiceOfFieldsGetsNoneOfTheList() throws IOException {
+        HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        AtomicInteger received = new AtomicInteger();
+        old.createContext("/", exchange -> {
+            received.addAndGet(exchange.getRequestBody().readAllBytes().length);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"summary\":{\"done\":true,\"notes\":[]}}\n".getBytes(UTF_8));
+            exchange.close();
+        });
+        old.start();
+        try {
+            assertThat(ctlAt(old.getAddress().getPort(), A + "," + B, "pin", "rm", "--field", "2").out)
+                    .contains("cannot choose the fields");
+            assertThat(received).hasValue(0);
+        } finally {
+            old.stop(0);
+        }
+    }
+
+    @Test
+    void aSecondColumnFailsTheCommandUntilColumnsAreChosen() throws IOException {
+        String list = "token,Image,\"Meta, old\"\n1," + A + "," + B;
+
+        Run run = ctl(list, "pin", "add");
+        assertThat(run.code).isOne();
+        assertThat(run.out).isEqualTo("added: 1, changed: 0, unchanged: 0, left out: 1, failed: 0\n");
+        assertThat(run.err)
+                .contains("line 2: " + B, "1 CID was left out", "--field from \"Image\" (1), \"Meta, old\" (1)");
+        assertThat(ctl(list, "pin", "add", "--all-fields").code).isZero();
+        assertThat(ctl(list, "pin", "rm").out).isEqualTo("removed: 0, left out: 2, failed: 0\n");
+        assertThat(ctl(list, "pin", "rm", "--field", "").code).isNotZero();
+        assertThat(ctl(list, "pin", "rm", "--field", "Meta, old").code).isZero();
+        assertThat(api.cluster.pins).containsOnlyKeys(A);
+    }
+
+    @Test
+    void onePageOfAnExportFailsTheCommandUnlessItIsAccepted() throws IOException {
+        String page = "{\"count\":2400,\"rows\":[\"" + A + "\"]}";
+
+        Run run = ctl(page, "pin", "add");
+        assertThat(run.code).isOne();
+        assertThat(run.err).contains("1 of the 2,400", "--partial");
+        assertThat(ctl(page, "pin", "add", "--partial").code).isZero();
+    }
+
+    @Test
+    void aListedPathCanBeResolvedFromPinnedBlocksAlone() throws IOException {
+        Node node = new Node(8000);
+        String list = "ipfs://" + node.root + "/1.json\nipfs://" + node.root + "/2.json";
+
+        String preview = ctl(list, "pin", "add", "--dry-run").out;
+        assertThat(api.cluster.pins).isEmpty();
+        assertThat(preview).endsWith(ctl(list, "pin", "add").out);
+        assertThat(ctl(list, "pin", "add").out).isEqualTo("added: 0, changed: 0, unchanged: 2, failed: 0\n");
+        assertThat(ctl(node.root + "/2.json", "pin", "rm").code).isZero();
+
+        node.blocks.keySet().retainAll(api.cluster.pins.keySet());
+        assertThat(node.blocks.keySet())
+                .hasSizeBetween(2, 7)
+                .allMatch(cid -> stored(cid).mode() == PinMode.DIRECT);
+        assertThat(stored(node.resolve(node.root + "/1.json").join()).mode()).isEqualTo(PinMode.RECURSIVE);
+    }
+
+    @Test
+    void aDirectoryLastsAsLongAsItsPathsAndCanStillBeListedItself() throws IOException {
+        Cid root = new Node(3).root;
+
+        ctl(root + "/0.json", "pin", "add", "--expire-in", "1h", "-r", "2");
+        assertThat(stored(root).expireAt()).isNotNull();
+        ctl(root + "/1.json", "pin", "add", "-r", "1");
+        ctl(root + "/2.json", "pin", "add", "--expire-in", "1h", "-r", "1");
+        assertThat(stored(root).expireAt()).isNull();
+        assertThat(stored(root).replicationMin()).isEqualTo(2);
+
+        send("POST", "/pins/" + root + "?edit=true&name=tokens", "");
+        assertThat(stored(root).name()).isEqualTo("tokens");
+        assertThat(stored(root).mode()).isEqualTo(PinMode.DIRECT);
+
+        ctl(root.toString(), "pin", "add");
+        assertThat(stored(root).mode()).isEqualTo(PinMode.RECURSIVE);
+        assertThat(stored(root).metadata()).isEmpty();
+    }
+
+    @Test
+    void aRecursivePinOnAPathIsNotChanged() throws IOException {
+        Cid root = new Node(2).root;
+        assertThat(ctl(root + "/1.json\n" + root + " all", "pin", "add").code).isZero();
+        assertThat(stored(root)).isEqualTo(PinOptions.builder().name("all").build());
+
+        PinOptions expiring = NAMED.toBuilder()
+                .expireAt(Instant.parse("2100-01-01T00:00:00Z"))
+                .build();
+        api.cluster.pins.put(root, Pin.of(root, expiring));
+        assertThat(ctl(root + "/1.json", "pin", "add").err).contains("expires earlier", "1 of 1 items failed");
+        assertThat(stored(root)).isEqualTo(expiring);
+    }
+
+    /** The IPFS node of the API, with one directory of numbered files. */
+    private final class Node implements IpfsSwarm, IpfsBlocks {
+        final Map<Cid, byte[]> blocks = new HashMap<>();
+        final Cid root;
+
+        Node(int files) throws IOException {
+            DirectoryBuilder directory = new DirectoryBuilder(ImportOptions.DEFAULT);
+            for (int i = 0; i < files; i++) {
+                directory.put(i + ".json", MemoryCluster.cid("file " + i), 1);
+            }
+            root = directory
+                    .build((block, size) -> blocks.put(block.cid(), block.data()))
+                    .cid();
+            api.services.put(IpfsSwarm.class, this);
+            api.services.put(IpfsBlocks.class, this);
+        }
+
+        @Override
+        public CompletableFuture<Cid> resolve(String path) {
+            try {
+                return CompletableFuture.completedFuture(
+                        new PathResolver(blocks::get).resolveLink(IpfsPath.parse(path)));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public CompletableFuture<byte[]> getBlock(Cid cid) {
+            return CompletableFuture.completedFuture(blocks.get(cid));
+        }
+
+        @Override
+        public CompletableFuture<Void> putBlocks(Cursor<Block> more) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public CompletableFuture<List<PeerId>> swarmPeers() {
+            throw new AssertionError();
+        }
+
+        @Override
+        public CompletableFuture<Void> connect(List<Multiaddr> addresses) {
+            throw new AssertionError();
         }
     }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.Download;
+import org.pinion.client.TerminalText;
 import org.pinion.client.add.AddFlags;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
@@ -199,16 +200,20 @@ final class AddCommand {
         }
     }
 
-    /** The reference leaves out what is no peer's id. */
+    /** IPFS Cluster's {@code add} ignores an unknown peer, so scripts may rely on that. */
     private @Nullable PeerId peer(String text) {
-        try {
-            return call.peer(text, "decoding allocations");
-        } catch (RuntimeException unknown) {
-            if (call.isLenient()) {
-                return null;
-            }
-            throw unknown;
+        String doing = "decoding allocations";
+        if (!call.isLenient()) {
+            return call.peer(text, doing);
         }
+        PeerId peer = new ArgumentResolver(call, doing).peerIfKnown(text).orElse(null);
+        if (peer == null) {
+            call.surroundings()
+                    .progress()
+                    .println(TerminalText.safe("warning: --allocations ignores the unknown peer \"" + text
+                            + "\"; \"peers ls\" lists the IDs"));
+        }
+        return peer;
     }
 
     /** Refuses before anything is sent. */

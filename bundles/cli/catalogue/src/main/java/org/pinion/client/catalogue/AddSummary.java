@@ -13,15 +13,12 @@
  */
 package org.pinion.client.catalogue;
 
-import java.io.IOException;
-import org.pinion.client.ApiException;
+import java.util.Optional;
 import org.pinion.client.TextRenderer;
-import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The lines with which {@code add} ends in a terminal: the root, its size and a link. */
 final class AddSummary {
-    private static final int MAX_OVERVIEW_BYTES = 1 << 16;
 
     private AddSummary() {}
 
@@ -35,14 +32,10 @@ final class AddSummary {
         if (!(call instanceof ClientRun run) || call.flag("no-pin")) {
             return portable;
         }
-        try (JsonRows overview =
-                new JsonRows(run.client().request("GET", "/ui/api/overview"), false, MAX_OVERVIEW_BYTES, () -> {})) {
-            String gateway = overview.next() ? JsonRows.text(overview.row(), "gateway_url") : "";
-            return gateway.isEmpty()
-                    ? call.apiUrl().map(api -> api + "/ui#/pins/" + root).orElse(portable)
-                    : gateway + "/ipfs/" + root;
-        } catch (ApiException | IOException noConsole) {
-            return portable;
-        }
+        return GatewayLinks.of(run)
+                .flatMap(gateway -> gateway.url().isEmpty()
+                        ? call.apiUrl().map(api -> api + "/ui#/pins/" + root)
+                        : Optional.of(gateway.url() + "/ipfs/" + root))
+                .orElse(portable);
     }
 }

@@ -21,6 +21,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.Offsets;
 import org.pinion.client.command.Options;
+import org.pinion.ipld.multiformats.PeerId;
 
 /** A run of a command that sends all its requests through one {@link ClusterClient}. For one thread. */
 @ConsumerType
@@ -64,6 +65,11 @@ public abstract class ClientRun extends CommandRun {
     /** Asks the person who typed the command a question, and blocks until it has a yes or a no; empty outside a terminal. */
     protected Optional<Predicate<String>> prompt() {
         return Optional.empty();
+    }
+
+    @Override
+    public PeerId peer(String text, String doing) {
+        return new ArgumentResolver(this, doing).peer(text);
     }
 
     /** Runs blocking transfers beside the command's thread. */

@@ -71,26 +71,16 @@ record CommandParameter(Parameter declared) {
             throw new IllegalArgumentException("\"" + typed + "\" is not a whole number");
         }
         return switch (keyword("format")) {
-            case "cid" -> {
-                call.cid(typed);
-                yield typed;
-            }
+            // The endpoint resolves references, but a path variable cannot carry the slashes of a path or a URL.
+            case "cid" ->
+                declared.location() == Parameter.Location.PATH ? call.cid(typed).toString() : typed;
             case "duration" -> {
                 GoTime.duration(typed);
                 yield typed;
             }
-            case "peer" -> peer(typed, call);
+
             default -> typed;
         };
-    }
-
-    /** The shell resolves the names of reachable peers; any other name is left to the endpoint. */
-    private static String peer(String typed, CommandRun call) {
-        try {
-            return call.peer(typed, "parsing peer ID").toString();
-        } catch (RuntimeException unknown) {
-            return typed;
-        }
     }
 
     private List<String> choices() {

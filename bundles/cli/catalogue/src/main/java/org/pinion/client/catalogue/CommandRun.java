@@ -155,18 +155,14 @@ public abstract class CommandRun extends Invocation {
         return value;
     }
 
-    /** An argument that is a CID. */
+    /** The CID that an argument refers to; see {@link #cid(String)}. */
     public final Cid cid(int index) {
         return cid(argument(index));
     }
 
-    /** A text that is a CID. */
+    /** The CID that a CID, a path, a URL, or the name of a pin or a site leads to. Names and paths cost a request. */
     public final Cid cid(String text) {
-        try {
-            return Cid.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw wrong("parsing cid", e.getMessage());
-        }
+        return new ArgumentResolver(this, "parsing cid").cid(text);
     }
 
     /** Offsets of the times in the latest answer. */

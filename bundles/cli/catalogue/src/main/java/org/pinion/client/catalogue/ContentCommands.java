@@ -37,10 +37,7 @@ import org.pinion.spi.flow.Cursor;
 
 /** The commands {@code ls}, {@code cat} and {@code get}. */
 final class ContentCommands {
-    private static final String TARGETS = """
-            The target is a CID, /ipfs/CID, ipfs://CID, /ipns/NAME or the name of a pin, optionally followed by a \
-            path. The peer need not hold a copy. Pinion peers only.
-            """;
+    private static final String TARGETS = "The peer need not hold a copy. Pinion peers only.\n";
 
     private static final Option BLOCK_TIMEOUT =
             Option.duration("30s", "how long the peer searches for each block", "block-timeout");

@@ -52,12 +52,9 @@ final class DownloadTarget {
                 name.substring(0, kept) + "." + HexFormat.of().formatHex(hash, 0, 6) + ".part");
     }
 
-    /** Whether a name stands for exactly one entry of a directory on this system, and has no control characters. */
+    /** Whether a name stands for exactly one entry of a directory on this system. */
     static boolean isSafeName(String name) {
-        if (name.isEmpty()
-                || name.equals(".")
-                || name.equals("..")
-                || name.chars().anyMatch(Character::isISOControl)) {
+        if (name.isEmpty() || name.equals(".") || name.equals("..")) {
             return false;
         }
         try {

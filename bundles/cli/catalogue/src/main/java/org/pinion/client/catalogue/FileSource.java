@@ -16,16 +16,13 @@ package org.pinion.client.catalogue;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.Download;
 import org.pinion.client.add.FileTree;
@@ -50,6 +47,11 @@ final class FileSource implements AddSource, AutoCloseable {
      * @param hidden whether names with a dot in front are taken from folders
      */
     FileSource(List<String> paths, boolean hidden, CommandRun.Surroundings around) throws IOException {
+        this(paths, FileTree.selecting(hidden), around);
+    }
+
+    /** Takes from folders only the entries whose names {@code selects} accepts. */
+    FileSource(List<String> paths, Predicate<String> selects, CommandRun.Surroundings around) throws IOException {
         this.around = around;
         for (String path : paths) {
             if (path.equals("-")) {
@@ -57,7 +59,7 @@ final class FileSource implements AddSource, AutoCloseable {
             } else if (Download.isUrl(path)) {
                 left.add(new Item(nameOf(path), path, null));
             } else {
-                left.add(new Item("", "", new FileTree(List.of(Path.of(path)), hidden, around.pipes())));
+                left.add(new Item("", "", new FileTree(List.of(Path.of(path)), selects, around.pipes())));
             }
         }
     }
@@ -81,42 +83,9 @@ final class FileSource implements AddSource, AutoCloseable {
             if (path.equals("-") || Download.isUrl(path)) {
                 return -1;
             }
-            Sum sum = new Sum(Path.of(path), hidden);
-            Files.walkFileTree(Path.of(path), sum);
-            total += sum.bytes;
+            total += FolderSurvey.of(Path.of(path), FileTree.selecting(hidden)).bytes();
         }
         return total;
-    }
-
-    /** Sizes of the files that will be sent; what cannot be read is told when its turn comes. */
-    private static final class Sum extends SimpleFileVisitor<Path> {
-        private final Path top;
-        private final boolean hidden;
-        private long bytes;
-
-        Sum(Path top, boolean hidden) {
-            this.top = top;
-            this.hidden = hidden;
-        }
-
-        @Override
-        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            boolean taken = hidden || folder.equals(top) || !FileTree.isHidden(folder);
-            return taken ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
-        }
-
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (attributes.isRegularFile() && (hidden || file.equals(top) || !FileTree.isHidden(file))) {
-                bytes += attributes.size();
-            }
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFileFailed(Path file, IOException e) {
-            return FileVisitResult.CONTINUE;
-        }
     }
 
     @Override

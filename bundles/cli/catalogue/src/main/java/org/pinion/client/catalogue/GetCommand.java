@@ -14,16 +14,17 @@
 package org.pinion.client.catalogue;
 
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.pinion.client.ApiException;
 import org.pinion.client.ContentCalls;
 import org.pinion.client.ContentEntry;
 import org.pinion.client.TextRenderer;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.ipld.dag.path.IpfsPath;
 
 /** One run of {@code get}. For one thread. */
 final class GetCommand {
@@ -101,11 +102,9 @@ final class GetCommand {
 
     /** The last name of the target as the user typed it, so that neither the peer nor the content chooses the path. */
     private String defaultName(ContentEntry root) {
-        String name = target.replaceFirst("/+$", "");
-        if (name.startsWith("ipfs://") || name.startsWith("ipns://")) {
-            name = URLDecoder.decode(name.replaceFirst("(?s)[?#].*", "").replace("+", "%2B"), StandardCharsets.UTF_8);
-        }
-        name = name.substring(name.lastIndexOf('/') + 1);
+        List<String> names = IpfsPath.split(
+                ContentReferences.parseExplicit(target).map(IpfsPath::toString).orElse(target));
+        String name = names.isEmpty() ? "" : names.get(names.size() - 1);
         return DownloadTarget.isSafeName(name) ? name : root.cid().toString();
     }
 

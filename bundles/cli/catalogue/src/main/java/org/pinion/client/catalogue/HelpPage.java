@@ -27,6 +27,9 @@ import org.pinion.client.command.Option;
  */
 public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean outside) {
     private static final int MARGIN = 3;
+    private static final String REFERENCES =
+            "Give content as a CID, an IPFS path, or an ipfs://, ipns:// or gateway URL. A Pinion peer also takes"
+                    + " the name of a pin, or of a site for its live version. A path may follow each of them.";
 
     /**
      * The page of a command.
@@ -39,7 +42,10 @@ public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean ou
         StringBuilder out = new StringBuilder(head(command.path(), command.summary(), usage.toString()));
         if (!command.description().isEmpty()) {
             out.append("\nDESCRIPTION:\n");
-            form.paragraphs(out, command.description());
+            boolean takesContent = command.arguments().stream().anyMatch(argument -> argument.source() == Source.CID);
+            form.paragraphs(
+                    out,
+                    takesContent ? command.description().stripTrailing() + "\n" + REFERENCES : command.description());
         }
         out.append("\nOPTIONS:\n");
         options.forEach(option -> form.option(out, option));

@@ -116,10 +116,10 @@ final class ImportPrinter implements ImportContext, ImportListener {
         if (failed > 0 || incomplete) {
             throw call.failed(
                     "importing",
-                    (failed == 0
-                                    ? "the source's list is incomplete"
-                                    : failed + (failed == 1 ? " pin has" : " pins have") + " not arrived")
-                            + "; keep the source, and run the same command again to resume");
+                    failed == 0
+                            ? "the source's list is incomplete or cannot be confirmed; keep the source"
+                            : failed + (failed == 1 ? " pin has" : " pins have")
+                                    + " not arrived; keep the source, and run the same command again to resume");
         }
     }
 

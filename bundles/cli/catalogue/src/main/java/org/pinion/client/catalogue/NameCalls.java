@@ -19,10 +19,12 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.pinion.client.ApiException;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
+import org.pinion.common.site.HiddenFiles;
 import org.pinion.spi.adder.AddOutput.Added;
 import org.pinion.spi.adder.AddSource;
 
@@ -55,6 +57,23 @@ final class NameCalls {
     static Option waitTimeout() {
         return Option.duration(
                 "30m0s", "give up after this duration; the name then stays as it was", "wait-timeout", "wt");
+    }
+
+    /** The selection that the name remembers, or that of a new name. */
+    HiddenFiles hiddenFiles() {
+        try {
+            Object shown = document("GET", "", new byte[0]);
+            return new HiddenFiles(
+                    JsonRows.text(shown, "hidden").equals("true"),
+                    JsonRows.items(shown, "include").stream()
+                            .map(JsonRows::text)
+                            .toList());
+        } catch (ApiException e) {
+            if (e.code() == 404) {
+                return HiddenFiles.DEFAULT;
+            }
+            throw e;
+        }
     }
 
     /** Uploads the files of a version, and returns their root. */
@@ -105,6 +124,10 @@ final class NameCalls {
 
     /** Starts a publish or rollback and follows it. Success is the line that reports the switch, and nothing less. */
     void awaitSwitch(String rest) {
+        printSwitch(readUntilSwitched(rest));
+    }
+
+    private Object readUntilSwitched(String rest) {
         String shown = "";
         try (JsonRows rows = open("POST", rest + "&wait-timeout=" + encode(call.option("wait-timeout")), new byte[0])) {
             // The first report comes before any peer has had time to pin.
@@ -112,12 +135,7 @@ final class NameCalls {
                 Object row = rows.row();
                 String message = RowPrinter.line(JsonRows.text(row, "message"));
                 if (JsonRows.text(row, "switched").equals("true")) {
-                    note(JsonRows.text(row, "hint"));
-                    print(
-                            row,
-                            (call.flag("quiet") ? "" : message + "\n") + RowPrinter.line(JsonRows.text(row, "path"))
-                                    + "\n");
-                    return;
+                    return row;
                 }
                 if (!isFirst && !message.equals(shown) && !call.flag("quiet")) {
                     note(message);
@@ -128,6 +146,25 @@ final class NameCalls {
         } catch (IOException e) {
             throw JsonRows.unusable("POST " + path, e);
         }
+    }
+
+    private void printSwitch(Object row) {
+        String message = RowPrinter.line(JsonRows.text(row, "message"));
+        note(JsonRows.text(row, "hint"));
+        if (JsonRows.text(row, "version").isEmpty()) {
+            note("Warning: this peer runs an earlier release, which neither checks a site nor stores its options.");
+        }
+        String address = RowPrinter.line(JsonRows.text(row, "path"));
+        boolean isBrief = call.flag("quiet") || call.encoding().isJson();
+        print(row, (isBrief ? "" : message + "\n" + linkLine(address)) + address + "\n");
+    }
+
+    private String linkLine(String address) {
+        Optional<String> link = GatewayLinks.of(call).flatMap(gateway -> gateway.toName(address, call.apiUrl()));
+        if (link.isEmpty()) {
+            note("There is no link, because this peer names no gateway; set api.webui.gateway_url to the URL of one.");
+        }
+        return link.map(url -> "link: " + RowPrinter.line(url) + "\n").orElse("");
     }
 
     /** Prints a result as JSON or as the given text. */

@@ -39,10 +39,12 @@ final class NameCommands {
         return List.of(
                 new Command<>(
                         "name rollback",
-                        List.of(name, Argument.perhaps("cid", Source.NONE)),
+                        List.of(name, Argument.perhaps("version|cid", Source.CID)),
                         "Switch a name back to an earlier version",
-                        "Without a CID it restores the previous version, and repeating it goes further back. \"name history\" lists the versions.",
-                        List.of(Example.of("{} blog", "undoes the last publish")),
+                        "Without a version it restores the previous one, and repeating it goes further back. \"name history\" lists the versions.",
+                        List.of(
+                                Example.of("{} blog", "undoes the last publish"),
+                                Example.of("{} blog v2", "restores the second version")),
                         List.of(NameCalls.waitTimeout(), Option.flag("print the /ipns/ path only", "quiet", "q")),
                         NameCommands::rollBack),
                 new Command<>(
@@ -71,8 +73,9 @@ final class NameCommands {
     }
 
     private static void rollBack(CommandRun call) {
+        String version = call.argument(1);
         new NameCalls(call, call.argument(0))
-                .awaitSwitch("/rollback?cid=" + (call.argument(1).isEmpty() ? "" : call.cid(1)));
+                .awaitSwitch("/rollback?cid=" + (version.matches("(v[0-9]+)?") ? version : call.cid(1)));
     }
 
     private static void importKey(CommandRun call) throws IOException {

@@ -79,7 +79,7 @@ final class PeerCommands {
                         PeerCommands::remove),
                 new Command<>(
                         "config diff",
-                        List.of(Argument.one("peer ID", Source.PEER)),
+                        List.of(Argument.one("peer ID|name", Source.PEER)),
                         "List cluster-wide settings that differ on another peer",
                         """
                         Compares the settings that should be the same throughout a cluster, such as replication \

@@ -27,9 +27,8 @@ import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
 import org.pinion.client.pin.AwaitedStatus;
 import org.pinion.client.pin.PinFlags;
-import org.pinion.ipld.dag.path.InvalidPathException;
-import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.model.content.ResolvedContent;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
@@ -87,7 +86,7 @@ final class PinCommands {
 
     private static void add(CommandRun call) throws IOException {
         boolean hasList = PinListFile.isGiven(call);
-        List<String> paths = hasList ? List.of() : paths(call);
+        List<ResolvedContent> paths = hasList ? List.of() : paths(call);
         PinOptions.Builder options = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
                 .mode(PinMode.ofText(call.option("mode")));
         int both = call.number("replication");
@@ -98,17 +97,29 @@ final class PinCommands {
         if (hasList) {
             PinListFile.pin(call, wishes);
         } else {
-            each(call, paths, path -> call.pins().pin(path, wishes), TrackerStatus.PINNED);
+            each(
+                    call,
+                    paths,
+                    content -> call.pins().pin(content.path(), keepingName(call, content, wishes)),
+                    TrackerStatus.PINNED);
         }
     }
 
+    /** Pinning again replaces all options, which would remove the name by which the pin was just found. */
+    private static PinOptions keepingName(CommandRun call, ResolvedContent content, PinOptions options) {
+        return call.given("name")
+                ? options
+                : options.toBuilder().name(content.pinName()).build();
+    }
+
     /** All of them are looked at before the first is changed. */
-    private static List<String> paths(CommandRun call) {
+    private static List<ResolvedContent> paths(CommandRun call) {
         List<String> words = call.arguments().isEmpty() ? List.of("") : call.arguments();
         return words.stream().map(word -> path(call, word)).toList();
     }
 
-    private static void each(CommandRun call, List<String> paths, Function<String, Pin> change, TrackerStatus target) {
+    private static void each(
+            CommandRun call, List<ResolvedContent> paths, Function<ResolvedContent, Pin> change, TrackerStatus target) {
         List<Pin> done = new ArrayList<>();
         try {
             paths.forEach(path -> done.add(change.apply(path)));
@@ -141,7 +152,7 @@ final class PinCommands {
         if (PinListFile.isGiven(call)) {
             PinListFile.unpin(call);
         } else {
-            each(call, paths(call), path -> call.pins().unpin(path), TrackerStatus.UNPINNED);
+            each(call, paths(call), content -> call.pins().unpin(content.path()), TrackerStatus.UNPINNED);
         }
     }
 
@@ -152,7 +163,7 @@ final class PinCommands {
         options.addAll(AwaitedStatus.options());
         return new Command<>(
                 "pin update",
-                List.of(Argument.one("existing-CID", Source.CID), Argument.one("new-CID|Path", Source.NONE)),
+                List.of(Argument.one("existing-CID", Source.CID), Argument.one("new-CID|Path", Source.CID)),
                 "Pin content with the options of an existing pin",
                 """
                 The new pin gets the options and allocations of the existing pin, so the IPFS nodes fetch only the \
@@ -166,7 +177,7 @@ final class PinCommands {
 
     private static void update(CommandRun call) {
         Cid from = call.cid(0);
-        String to = path(call, call.argument(1));
+        String to = path(call, call.argument(1)).path();
         PinOptions.Builder options =
                 PinOptions.builder().name(call.option("name")).pinUpdate(from);
         PinFlags.expiry(call, options);
@@ -314,12 +325,7 @@ final class PinCommands {
         call.print(special ? call.json().submitted(pin) : listing(call).form(call, pin));
     }
 
-    /** A path with its name space; a bare CID gets {@code /ipfs/}. */
-    private static String path(CommandRun call, String argument) {
-        try {
-            return IpfsPath.parse(argument).toString();
-        } catch (InvalidPathException e) {
-            throw call.wrong("parsing path", e.cidError().orElse("neither a CID nor a path: \"" + argument + "\""));
-        }
+    private static ResolvedContent path(CommandRun call, String argument) {
+        return new ArgumentResolver(call, "parsing path").path(argument);
     }
 }

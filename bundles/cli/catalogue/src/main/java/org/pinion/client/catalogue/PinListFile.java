@@ -25,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.function.BiFunction;
 import org.pinion.client.ApiException;
 import org.pinion.client.ListCalls;
@@ -61,13 +63,16 @@ final class PinListFile {
         return List.of(
                 Option.text("", "read the CIDs from this list (text, CSV or JSON); - is standard input", "file"),
                 Option.flag("with --file, show what would change, and change nothing", "dry-run"),
+                Option.texts("with --file, use only the CIDs in this column or JSON field; can be repeated", "field"),
+                Option.flag("with --file, use the CIDs in every column or JSON field", "all-fields"),
+                Option.flag("with --file, accept a list that is only a part of an export", "partial"),
                 Option.text("", "with --file, the encoding of the list; detected by default", "charset"));
     }
 
     /** Whether the command has a list. Fails if its words contradict each other. */
     static boolean isGiven(CommandRun call) {
         if (!call.given("file")) {
-            for (String option : List.of("dry-run", "charset")) {
+            for (String option : List.of("dry-run", "field", "all-fields", "partial", "charset")) {
                 if (call.given(option)) {
                     throw call.unusable(option, "it needs --file");
                 }
@@ -105,11 +110,13 @@ final class PinListFile {
     }
 
     private void run(BiFunction<ListCalls, ListCalls.Request, Cursor<ListResult>> send) throws IOException {
+        ListCalls.Selection selection =
+                new ListCalls.Selection(call.options("field"), call.flag("all-fields"), call.flag("partial"));
         ListResult.Summary summary = null;
         try (InputStream list = open();
                 Cursor<ListResult> results = send.apply(
                         call.client().lists(),
-                        new ListCalls.Request(list, call.option("charset"), dryRun, call.sender()))) {
+                        new ListCalls.Request(list, call.option("charset"), dryRun, call.sender(), selection))) {
             for (ListResult result = results.next(); result != null; result = results.next()) {
                 clearProgress();
                 summary = call.unlessInterrupted(result) instanceof ListResult.Summary counts ? counts : summary;
@@ -204,22 +211,53 @@ final class PinListFile {
         }
         long used = summary.added() + summary.changed() + summary.unchanged() + summary.removed();
         if (summary.failed() > 0) {
-            throw call.failed(
-                    pinning ? "pinning the list" : "unpinning the list",
-                    summary.failed() + " of " + (summary.failed() + used) + " items failed");
+            throw call.failed(pinning ? "pinning the list" : "unpinning the list", oneLine(problems(summary, used)));
         }
         if (used == 0) {
-            throw call.failed(READING, summary.skipped() == 0 ? "it has no CIDs" : "it has only indirect pins");
+            throw call.failed(READING, summary.skipped() == 0 ? "it has no CIDs" : "all of its CIDs were skipped");
         }
     }
 
+    private static String problems(ListResult.Summary summary, long used) {
+        ListResult.Details details = summary.details();
+        StringJoiner problems = new StringJoiner("; ");
+        if (failedItems(summary) > 0) {
+            problems.add(failedItems(summary) + " of " + (failedItems(summary) + used) + " items failed");
+        }
+        if (details.leftOut() > 0) {
+            StringJoiner fields = new StringJoiner(", ");
+            details.fields().forEach((name, count) -> fields.add('"' + name + "\" (" + count + ")"));
+            problems.add(details.leftOut() + (details.leftOut() == 1 ? " CID was" : " CIDs were")
+                    + " left out: pass --all-fields, or choose with --field from " + fields);
+        }
+        if (details.incomplete()) {
+            problems.add("the list is incomplete: put all pages into one file, or pass --partial");
+        }
+        return problems.toString();
+    }
+
+    private static long failedItems(ListResult.Summary summary) {
+        return summary.failed()
+                - summary.details().leftOut()
+                - (summary.details().incomplete() ? 1 : 0);
+    }
+
     private String counts(ListResult.Summary summary) {
-        return (pinning
+        ListResult.Details details = summary.details();
+        StringJoiner counts = new StringJoiner(", ");
+        counts.add(
+                pinning
                         ? "added: " + summary.added() + ", changed: " + summary.changed() + ", unchanged: "
                                 + summary.unchanged()
-                        : "removed: " + summary.removed())
-                + (summary.skipped() == 0 ? "" : ", skipped (indirect): " + summary.skipped())
-                + ", failed: " + summary.failed();
+                        : "removed: " + summary.removed());
+        if (details.pathPins() > 0) {
+            counts.add("direct pins along paths: " + details.pathPins());
+        }
+        details.skipReasons().forEach((reason, count) -> counts.add("skipped (" + oneLine(reason) + "): " + count));
+        if (details.leftOut() > 0) {
+            counts.add("left out: " + details.leftOut());
+        }
+        return counts.add("failed: " + failedItems(summary)).toString();
     }
 
     private static String oneLine(String text) {
@@ -253,6 +291,11 @@ final class PinListFile {
                 out.writeNumberField("removed", summary.removed());
                 out.writeNumberField("skipped", summary.skipped());
                 out.writeNumberField("failed", summary.failed());
+                out.writeNumberField("left_out", summary.details().leftOut());
+                out.writeBooleanField("incomplete", summary.details().incomplete());
+                out.writeNumberField("path_pins", summary.details().pathPins());
+                writeCounts(out, "skip_reasons", summary.details().skipReasons());
+                writeCounts(out, "fields", summary.details().fields());
                 out.writeFieldName("notes");
                 out.writeArray(
                         summary.notes().toArray(String[]::new),
@@ -263,5 +306,13 @@ final class PinListFile {
             out.writeEndObject();
         }
         return text + "\n";
+    }
+
+    private static void writeCounts(JsonGenerator out, String name, Map<String, Long> counts) throws IOException {
+        out.writeObjectFieldStart(name);
+        for (Map.Entry<String, Long> count : counts.entrySet()) {
+            out.writeNumberField(count.getKey(), count.getValue());
+        }
+        out.writeEndObject();
     }
 }

@@ -14,17 +14,20 @@
 package org.pinion.client.catalogue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Stream;
-import org.pinion.client.add.FileTree;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
 import org.pinion.client.pin.PinFlags;
+import org.pinion.common.site.HiddenFiles;
+import org.pinion.ipld.dag.car.CarReader;
+import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.adder.AddOutput.Added;
 
@@ -34,8 +37,12 @@ final class PublishCommand {
             Adds a directory or file, or takes a CID, and switches a name of the cluster to it as soon as it has its \
             minimum of copies. The last line is the name's /ipns/ path, which stays the same for all versions. If the \
             content is not replicated in time, or the command is interrupted, the name stays as it was.
-            The first publish creates the name and its key. The options --keep, --ttl and the replication factors are \
-            remembered for later versions.
+            Before the switch, the peer checks _redirects, symbolic links, and that the folder is not empty. Hidden \
+            files other than .well-known are left out and named. A .car file is imported.
+
+            The first publish creates the name and its key. The options --keep, --ttl, --hidden, --include, \
+            --clean-urls, --not-found-page and the replication factors are remembered for later versions. \
+            Switch a flag off as in --clean-urls=false.
             """;
 
     private final CommandRun call;
@@ -51,12 +58,20 @@ final class PublishCommand {
                 "0", "how many versions stay pinned; 0 means as before, at first the peer's default", "keep"));
         options.add(Option.text("", "how long resolvers and browsers may cache the name, for example 1m", "ttl"));
         options.addAll(PinFlags.replication());
-        options.add(Option.flag("include hidden files, such as .well-known", "hidden", "H"));
+        options.add(Option.flag("include hidden files, except those such as .git and .env", "hidden", "H"));
+        options.add(Option.texts(
+                "include the hidden files of this name, such as .zarray; none clears the list", "include"));
+        options.add(Option.flag("serve about.html at /about; on for a new name", "clean-urls"));
+        options.add(Option.flag("serve 404.html for missing paths; on for a new name", "not-found-page"));
+        options.add(Option.flag("switch without checking the site", "no-check"));
+        options.add(Option.choice(
+                List.of("unixfs", "car"), "input format: unixfs or car; by default car for a .car file", "format"));
+        options.add(Option.text("", "publish the pin or site of this name instead of a path", "from"));
         options.add(NameCalls.waitTimeout());
         options.add(Option.flag("print the /ipns/ path only", "quiet", "q"));
         return new Command<>(
                 "publish",
-                List.of(Argument.one("path|cid", Source.FILE)),
+                List.of(Argument.perhaps("path|cid", Source.FILE)),
                 "Replicate a directory or CID, then switch a name to it",
                 ABOUT,
                 List.of(
@@ -70,8 +85,9 @@ final class PublishCommand {
 
     private void run() throws IOException {
         String source = call.argument(0);
-        if (source.isEmpty() || call.option("name").isEmpty()) {
-            throw call.wrong("", "publish needs a path or CID, and --name");
+        String from = call.option("from");
+        if (source.isEmpty() == from.isEmpty() || call.option("name").isEmpty()) {
+            throw call.wrong("", "publish needs --name, and one of a path, a CID and --from");
         }
         NameCalls name = new NameCalls(call, call.option("name"));
         StringBuilder query = new StringBuilder();
@@ -81,9 +97,22 @@ final class PublishCommand {
                 query.append(option).append('=').append(NameCalls.encode(value)).append('&');
             }
         }
+        for (String flag : List.of("hidden", "clean-urls", "not-found-page", "no-check")) {
+            if (call.given(flag)) {
+                query.append(flag).append('=').append(call.flag(flag)).append('&');
+            }
+        }
+        call.options("include")
+                .forEach(file ->
+                        query.append("include=").append(NameCalls.encode(file)).append('&'));
         Cid cid;
-        if (Files.exists(Path.of(source))) {
-            Added added = upload(name, query.toString(), Path.of(source).toRealPath());
+        if (!from.isEmpty()) {
+            cid = call.cid(from);
+        } else if (Files.exists(Path.of(source))) {
+            Path path = Path.of(source).toRealPath();
+            Added added = isArchive(source)
+                    ? importArchive(name, query.toString(), path)
+                    : upload(name, query.toString(), path);
             cid = Objects.requireNonNull(added.cid());
             added.allocations()
                     .forEach(holder -> query.append("holder=").append(holder).append('&'));
@@ -93,25 +122,74 @@ final class PublishCommand {
         name.awaitSwitch("/versions?" + query + "cid=" + cid);
     }
 
+    /** Takes no name: after a failed build, a pin or site that is named like the missing folder must not go live. */
     private Cid cid(String source) {
         try {
-            return Cid.parse(source.replaceFirst("^/ipfs/", ""));
-        } catch (IllegalArgumentException e) {
+            if (ContentReferences.parseExplicit(source).isEmpty()) {
+                throw call.failed(
+                        "",
+                        source + ": no such file or directory"
+                                + call.surroundings().where()
+                                + ", and not a CID; for the name of a pin or site, use --from");
+            }
+        } catch (IllegalArgumentException malformed) {
+            throw call.failed("", String.valueOf(malformed.getMessage()));
+        }
+        return call.cid(source);
+    }
+
+    private boolean isArchive(String source) {
+        return call.option("format").isEmpty()
+                ? source.toLowerCase(Locale.ROOT).endsWith(".car") && Files.isRegularFile(Path.of(source))
+                : call.option("format").equals("car");
+    }
+
+    private Added importArchive(NameCalls name, String query, Path file) throws IOException {
+        List<Cid> roots;
+        try (InputStream in = Files.newInputStream(file);
+                CarReader archive = new CarReader(in)) {
+            roots = archive.roots();
+        } catch (IOException | IllegalArgumentException e) {
             throw call.failed(
                     "",
-                    source + ": no such file or directory" + call.surroundings().where() + ", and not a CID");
+                    file + " cannot be read as a CAR archive: " + e.getMessage()
+                            + "; to publish it as it is, pass --format unixfs");
+        }
+        Added added = upload(name, query + "car=true", file);
+        // An earlier release ignores the parameter, and stores the archive as a file.
+        if (!roots.contains(added.cid())) {
+            throw call.failed(
+                    "", "this peer did not import the archive; run \"add --format car\" with it, and publish its root");
+        }
+        return added;
+    }
+
+    private HiddenFiles hiddenFiles(NameCalls name) {
+        HiddenFiles remembered = name.hiddenFiles();
+        try {
+            return remembered.changed(
+                    call.given("hidden") ? String.valueOf(call.flag("hidden")) : "", call.options("include"));
+        } catch (IllegalArgumentException e) {
+            throw call.wrong("", String.valueOf(e.getMessage()));
         }
     }
 
     private Added upload(NameCalls name, String query, Path path) throws IOException {
-        boolean hidden = call.flag("hidden");
-        checkNotEmpty(path, hidden);
+        HiddenFiles hidden = hiddenFiles(name);
+        FolderSurvey survey = FolderSurvey.of(path, hidden::selects);
+        if (!survey.leftOut().isEmpty()) {
+            name.note("left out: " + survey.leftOut());
+            name.note("To publish one of them, pass --include with its name"
+                    + (hidden.all() ? "." : "; --hidden publishes all except those such as .git and .env."));
+        }
+        if (survey.isEmpty()) {
+            throw call.failed("", path + " has no files to publish");
+        }
         List<String> paths = List.of(path.toString());
         CommandRun.Surroundings around = call.surroundings();
-        try (FileSource files = new FileSource(paths, hidden, around)) {
+        try (FileSource files = new FileSource(paths, hidden::selects, around)) {
             UploadProgress progress = around.shown() && !call.flag("quiet")
-                    ? new UploadProgress(
-                            around.progress(), files::bytesRead, FileSource.totalBytes(paths, hidden), System::nanoTime)
+                    ? new UploadProgress(around.progress(), files::bytesRead, survey.bytes(), System::nanoTime)
                     : null;
             Runnable tick = () -> {
                 call.unlessInterrupted(this);
@@ -124,18 +202,6 @@ final class PublishCommand {
             } finally {
                 if (progress != null) {
                     progress.clear();
-                }
-            }
-        }
-    }
-
-    /** A build that has produced nothing must not replace a site. */
-    private void checkNotEmpty(Path path, boolean hidden) throws IOException {
-        if (Files.isDirectory(path)) {
-            try (Stream<Path> entries = Files.list(path)) {
-                if (entries.allMatch(entry -> !hidden && FileTree.isHidden(entry))) {
-                    throw call.failed(
-                            "", path + " has no files to publish" + (hidden ? "" : "; hidden ones need --hidden"));
                 }
             }
         }

@@ -16,9 +16,12 @@ package org.pinion.client.catalogue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -43,6 +46,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ContentCalls;
 import org.pinion.client.ContentEntry;
+import org.pinion.client.ContentPage;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.multiformats.Cid;
@@ -50,18 +54,19 @@ import org.pinion.ipld.multiformats.Cid;
 /**
  * Writes a file, a link or a directory tree to disk, and continues what an earlier run has left there. It stays inside its
  * root because every name is a single path segment, no path is used for two entries, and no link is followed. The calling
- * thread creates all entries; several files are filled in parallel.
+ * thread creates all entries, and writes the small files, which arrive with their directory. Large files are filled in
+ * parallel.
  */
 final class TreeDownload {
     private static final int PARALLEL_FILES = 6;
-
-    /** Directories are listed in pages, so that no response stays open while their files are downloaded. */
-    private static final int PAGE_ENTRIES = 500;
-
     private static final int MAX_DEPTH = 512;
-    private static final int MAX_NAME_BYTES = 255;
+    private static final int USUAL_MAX_NAME_BYTES = 255;
+    private static final Set<StandardOpenOption> NEW_FILE =
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    private static final String DUPLICATE = "has the same name as an earlier entry";
 
     private final ContentCalls content;
+    private final DirectoryPages pages;
     private final Executor transfers;
     private final TransferProgress progress;
     private final boolean skipUnsafe;
@@ -84,6 +89,7 @@ final class TreeDownload {
 
     TreeDownload(ContentCalls content, Executor transfers, TransferProgress progress, boolean skipUnsafe) {
         this.content = content;
+        this.pages = new DirectoryPages(content, transfers);
         this.transfers = transfers;
         this.progress = progress;
         this.skipUnsafe = skipUnsafe;
@@ -92,7 +98,7 @@ final class TreeDownload {
     /** Returns the number of files. After a failure, the running transfers end when the progress is closed. */
     long run(ContentEntry root, Path path) throws IOException {
         try {
-            write(root, path, DownloadTarget.attributes(path), List.of());
+            write(new ContentPage.Item(root, null, null), path, DownloadTarget.attributes(path), List.of());
         } catch (UnsafeEntry unsafe) {
             throw new IOException(root.cid() + " " + unsafe.getMessage(), unsafe);
         }
@@ -109,14 +115,15 @@ final class TreeDownload {
      * @param earlier what an earlier run has left at the path; null if nothing
      * @param names the entry's path below the root
      */
-    private void write(ContentEntry entry, Path path, @Nullable BasicFileAttributes earlier, List<String> names)
+    private void write(ContentPage.Item item, Path path, @Nullable BasicFileAttributes earlier, List<String> names)
             throws IOException {
+        ContentEntry entry = item.entry();
         if (earlier != null && !matches(entry, path, earlier)) {
             throw new IOException(path + " is not a part of this download; remove it");
         }
         switch (entry.type()) {
-            case FILE -> writeFile(entry, path, earlier);
-            case DIRECTORY -> writeDirectory(entry, path, earlier != null, names);
+            case FILE -> writeFile(entry, item.content(), path, earlier);
+            case DIRECTORY -> writeDirectory(item, path, earlier != null, names);
             case SYMLINK -> {
                 if (earlier == null) {
                     Files.createSymbolicLink(path, linkTarget(entry));
@@ -147,7 +154,7 @@ final class TreeDownload {
         throw new UnsafeEntry("is a symbolic link without a valid target");
     }
 
-    private void writeDirectory(ContentEntry directory, Path path, boolean resumed, List<String> names)
+    private void writeDirectory(ContentPage.Item directory, Path path, boolean resumed, List<String> names)
             throws IOException {
         if (names.size() > MAX_DEPTH) {
             throw new UnsafeEntry("is nested more than " + MAX_DEPTH + " levels deep");
@@ -155,53 +162,66 @@ final class TreeDownload {
         if (!resumed) {
             Files.createDirectory(path);
         }
+        writeEntries(directory, path, resumed, names);
+        if (!directory.entry().attributes().isEmpty()) {
+            directoryAttributes.put(path, directory.entry().attributes());
+        }
+    }
+
+    private void writeEntries(ContentPage.Item directory, Path path, boolean resumed, List<String> names)
+            throws IOException {
+        Cid cid = directory.entry().cid();
         // In a new directory, every existing path was written by this run.
         Set<Object> written = resumed ? new HashSet<>() : null;
-        Set<String> pageEnds = new HashSet<>();
-        for (String after = ""; ; ) {
-            List<ContentEntry> page = page(directory.cid(), after);
-            for (ContentEntry entry : page) {
-                writeChild(entry, path, written, names);
+        Set<String> pageStarts = new HashSet<>();
+        String after = "";
+        ContentPage page = directory.children();
+        // What an earlier run has saved is only listed, up to the first entry that it had not reached.
+        boolean withContent = !resumed || page != null;
+        while (true) {
+            ContentPage.Item item = page == null ? null : page.next();
+            if (item != null) {
+                after = item.entry().name();
+                if (writeChild(item, path, written, names) && !withContent) {
+                    withContent = true;
+                    page = null;
+                }
+            } else if (page != null && page.isLast()) {
+                return;
+            } else if (pageStarts.add(after)) {
+                page = pages.read(cid, after, withContent);
+            } else {
+                throw new IOException(cid + " has too many entries of the same name; download it with --car");
             }
-            if (page.size() < PAGE_ENTRIES) {
-                break;
-            }
-            after = page.get(page.size() - 1).name();
-            if (after.isEmpty() || !pageEnds.add(after)) {
-                throw new IOException(
-                        directory.cid() + " has too many entries of the same name; download it with --car");
-            }
-        }
-        if (!directory.attributes().isEmpty()) {
-            directoryAttributes.put(path, directory.attributes());
         }
     }
 
-    private List<ContentEntry> page(Cid directory, String after) {
-        List<ContentEntry> page = new ArrayList<>();
-        content.list(directory.toString(), after, PAGE_ENTRIES).forEach(page::add);
-        return page;
-    }
-
-    /** @param written the identities of the entries of a resumed directory that this run has used; null in a new one */
-    private void writeChild(ContentEntry entry, Path directory, @Nullable Set<Object> written, List<String> parents)
+    /**
+     * Returns whether the entry was created, and neither resumed nor skipped.
+     *
+     * @param written the identities of the entries of a resumed directory that this run has used; null in a new one
+     */
+    private boolean writeChild(
+            ContentPage.Item item, Path directory, @Nullable Set<Object> written, List<String> parents)
             throws IOException {
+        ContentEntry entry = item.entry();
         List<String> names = new ArrayList<>(parents);
         names.add(entry.name());
         try {
-            if (!DownloadTarget.isSafeName(entry.name())
-                    || entry.name().getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
-                throw new UnsafeEntry("has a name that is not safe as a file name");
+            Path path = childPath(directory, entry.name());
+            BasicFileAttributes earlier = written == null ? null : DownloadTarget.attributes(path);
+            if (written != null && earlier != null && written.contains(identity(path))) {
+                throw new UnsafeEntry(DUPLICATE);
             }
-            Path path = directory.resolve(entry.name());
-            BasicFileAttributes earlier = DownloadTarget.attributes(path);
-            if (earlier != null && (written == null || written.contains(identity(path)))) {
-                throw new UnsafeEntry("has the same name as an earlier entry");
+            try {
+                write(item, path, earlier, names);
+            } catch (FileAlreadyExistsException taken) {
+                throw new UnsafeEntry(DUPLICATE);
             }
-            write(entry, path, earlier, names);
             if (written != null) {
                 written.add(identity(path));
             }
+            return earlier == null;
         } catch (UnsafeEntry unsafe) {
             String problem =
                     "the entry \"" + String.join("/", names) + "\" (" + entry.cid() + ") " + unsafe.getMessage();
@@ -209,7 +229,24 @@ final class TreeDownload {
                 throw new IOException(problem + "; leave such entries out with --skip-unsafe, or use --car", unsafe);
             }
             progress.warn("skipped: " + ContentCommands.printable(problem));
+            return false;
         }
+    }
+
+    private static Path childPath(Path directory, String name) throws IOException {
+        if (!DownloadTarget.isSafeName(name)) {
+            throw new UnsafeEntry("has a name that is not safe as a file name");
+        }
+        Path path = directory.resolve(name);
+        if (name.getBytes(StandardCharsets.UTF_8).length > USUAL_MAX_NAME_BYTES) {
+            try {
+                // Some file systems count characters instead of bytes.
+                DownloadTarget.attributes(path);
+            } catch (FileSystemException tooLong) {
+                throw new UnsafeEntry("has a name that is too long for this file system");
+            }
+        }
+        return path;
     }
 
     /** The inode rather than the name, because a file system may ignore case. */
@@ -218,14 +255,20 @@ final class TreeDownload {
         return Objects.requireNonNullElse(found == null ? null : found.fileKey(), path);
     }
 
-    private void writeFile(ContentEntry file, Path path, @Nullable BasicFileAttributes earlier) throws IOException {
+    private void writeFile(
+            ContentEntry file, @Nullable ByteBuffer bytes, Path path, @Nullable BasicFileAttributes earlier)
+            throws IOException {
         long saved = earlier == null ? 0 : earlier.size();
         if (earlier == null) {
-            Files.createFile(path);
+            try (FileChannel out = FileChannel.open(path, NEW_FILE)) {
+                while (bytes != null && bytes.hasRemaining()) {
+                    progress.addReceived(out.write(bytes));
+                }
+            }
         }
         files++;
         progress.addResumed(saved);
-        if (saved == file.size()) {
+        if (saved == file.size() || (earlier == null && bytes != null)) {
             restore(path, file.attributes());
             return;
         }

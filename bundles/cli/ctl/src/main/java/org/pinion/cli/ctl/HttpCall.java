@@ -29,7 +29,6 @@ import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;
 import org.pinion.client.command.Options;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.PeerId;
 
 /** One run of a command over HTTP, which fails in the reference's words. For one thread. */
 final class HttpCall extends ClientRun {
@@ -63,15 +62,6 @@ final class HttpCall extends ClientRun {
     @Override
     protected Optional<URI> apiUrl() {
         return Connecting.url(settings);
-    }
-
-    @Override
-    public PeerId peer(String text, String doing) {
-        try {
-            return PeerId.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw wrong(doing, e.getMessage());
-        }
     }
 
     /** Standard output need not be a terminal, as in {@code TOKEN=$(ipfs-cluster-ctl ...)}. */

@@ -51,12 +51,22 @@ public final class TrainingRun {
             + "\"ipfs_peer_id\":\"" + PEER + "\",\"status\":\"pinned\",\"timestamp\":\"" + TIME
             + "\",\"error\":\"\",\"attempt_count\":0,\"priority_pin\":false}}}\n";
     private static final Map<String, String> ANSWERS = Map.of(
-            "/id", ID,
-            "/peers", ID,
-            "/version", "{\"version\":\"1\"}\n",
-            "/pins", STATUS,
-            "/allocations", PIN,
-            "/add", "{\"name\":\"a\",\"cid\":\"" + CID + "\",\"size\":1}\n");
+            "/id",
+            ID,
+            "/peers",
+            ID,
+            "/version",
+            "{\"version\":\"1\"}\n",
+            "/pins",
+            STATUS,
+            "/allocations",
+            PIN,
+            "/content/stat",
+            "{\"cid\":\"" + CID + "\",\"type\":\"directory\",\"size\":1}\n",
+            "/content/tree",
+            ".",
+            "/add",
+            "{\"name\":\"a\",\"cid\":\"" + CID + "\",\"size\":1}\n");
 
     private TrainingRun() {}
 
@@ -65,6 +75,7 @@ public final class TrainingRun {
         PrintStream out = Main.utf8(FileDescriptor.out);
         PrintStream err = Main.utf8(FileDescriptor.err);
         Path file = Files.createTempFile("pinion", "training");
+        Path directory = Files.createTempDirectory("pinion");
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             Thread thread = new Thread(() -> serve(server), "training");
             thread.setDaemon(true);
@@ -86,6 +97,7 @@ public final class TrainingRun {
                     List.of("--enc", "json", "status"),
                     List.of("--enc", "table", "status"),
                     List.of("add", file.toString()),
+                    List.of("get", "-o", directory.toString(), CID),
                     List.of("pin", "ls", "none"),
                     List.of("--help"))) {
                 String[] all = new String[words.size() + 2];
@@ -98,6 +110,7 @@ public final class TrainingRun {
             }
         } finally {
             Files.delete(file);
+            Files.delete(directory);
         }
         System.exit(0);
     }
@@ -125,7 +138,7 @@ public final class TrainingRun {
             head.append((char) next);
         }
         String path = head.toString().split(" ", 3)[1];
-        String first = path.replaceFirst("(?<=.)[/?].*", "");
+        String first = path.replaceFirst("(?<=.)(?<!^/content)[/?].*", "");
         String body = path.startsWith("/pins/ipfs") ? PIN : ANSWERS.getOrDefault(first, "");
         String answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n"
                 + "Trailer: X-Stream-Error\r\nConnection: close\r\n\r\n" + Integer.toHexString(body.length()) + "\r\n"

@@ -108,11 +108,30 @@ class CtlTest {
                 "--host /ip4/127.0.0.1 id|1|error creating API client: ",
                 "--host /p2p/" + A + " id|1|error creating API client: ",
             })
-    void wrongArgumentsAreToldInOneLineBeforeAnythingIsSent(String words, int code, String line) {
+    void wrongArgumentsAreToldInOneLineBeforeAnythingIsChanged(String words, int code, String line) {
         assertThat(bench.run(words.split(" "))).isEqualTo(code);
         assertThat(bench.err).startsWith(line).hasLineCount(1);
         assertThat(bench.out).isEmpty();
-        assertThat(bench.requests).isEmpty();
+        assertThat(bench.requests).allMatch(request -> request.startsWith("GET /resolve/"));
+    }
+
+    @Test
+    void aCidInAnyFormNeedsNoResolvingByThePeer() {
+        bench.answer("GET /pins/" + CID, status(CID, "pinned"));
+        for (String prefix : List.of("", "/ipfs/", "ipfs://", "https://gateway.example/ipfs/")) {
+            assertThat(bench.run("status", prefix + CID)).isZero();
+        }
+        assertThat(bench.requests).hasSize(4);
+    }
+
+    @Test
+    void pinningAgainByNameKeepsTheNameAndTakesPeersByName() {
+        bench.answer("GET /resolve/content", "{\"path\":\"/ipfs/" + CID + "\",\"pin_name\":\"notes\"}")
+                .answer("GET /resolve/peer", "{\"id\":\"" + A + "\"}")
+                .answer("POST /pins/ipfs/" + CID, pin(CID, "notes", NONE));
+        assertThat(bench.run("pin", "add", "--no-status", "--allocations", "a", "notes"))
+                .isZero();
+        assertThat(bench.requests).last().asString().contains("name=notes", "user-allocations=" + A);
     }
 
     @ParameterizedTest
@@ -419,7 +438,7 @@ class CtlTest {
 
         bench.requests.clear();
         assertThat(bench.run("pin", "rm", CID, "bafybad")).isEqualTo(1);
-        assertThat(bench.requests).isEmpty();
+        assertThat(bench.requests).containsExactly("GET /resolve/content?path=bafybad");
         bench.answer("DELETE /pins/ipfs/" + CID, pin.formatted(CID));
         assertThat(bench.run("pin", "rm", "--ns", CID, "bafkqaaa")).isEqualTo(2);
         assertThat(bench.out).startsWith(CID + " | ").contains("An error occurred:");

@@ -91,6 +91,7 @@ import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsnode.LocalPins;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
@@ -177,6 +178,8 @@ public final class EmbeddedIpfs
     private final DamageJobs repairs;
     private final NodeGc gc;
     private final Cancellable retrieval;
+    private final Cancellable localPins;
+    private final UnreplicatedPins unreplicated;
     private volatile boolean isOpen;
     private final BlockCounts counts = new BlockCounts();
 
@@ -234,7 +237,10 @@ public final class EmbeddedIpfs
         repairs = new DamageJobs(this::repoOrNull, parts, executors);
         push = new PushService(network, verified -> store(verified, true), executors);
         gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network, ticks), parts, executors);
+        LocalPins local = new LocalPinService(repos, pin -> pin(pin, true));
+        unreplicated = new UnreplicatedPins(local, parts, executors);
         isOpen = true;
+        localPins = parts.provide(LocalPins.class, local);
         retrieval = parts.provide(
                 NodeRetrieval.class, new RetrievalService(network, repos, settings.pinTimeout(), executors));
         network.connect(settings.neighbours());
@@ -245,6 +251,7 @@ public final class EmbeddedIpfs
     @Deactivate
     void close() {
         retrieval.cancel();
+        localPins.cancel();
         repos.close();
         gc.close();
         repairs.close();
@@ -298,12 +305,16 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Void> pin(Pin pin) {
+        return pin(pin, false);
+    }
+
+    private CompletableFuture<Void> pin(Pin pin, boolean isLocal) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<Void> walk = new CompletableFuture<>();
         // cancels a pin that is still queued
         result.whenComplete((none, failure) -> walk.cancel(false));
         pinners.call(IpfsNetwork.BUSY, walk, () -> {
-                    repos.get().pinner().pin(pin, result, guards, sizes.now());
+                    repos.get().pinner().pin(pin, isLocal, result, guards, sizes.now());
                     return null;
                 })
                 .whenComplete((none, failure) -> {
@@ -443,6 +454,9 @@ public final class EmbeddedIpfs
         if (storage != null) {
             all.addAll(storage.blocks().problems());
             all.addAll(storage.health().problems());
+            if (storage.pins().mayHaveLocalPins()) {
+                all.addAll(unreplicated.problems());
+            }
         }
         return all;
     }

@@ -34,6 +34,7 @@ import org.pinion.spi.RepoStat;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsnode.LocalPins;
 
 /** What the node says about its room, and what it gives back. */
 class StorageTest {
@@ -164,5 +165,29 @@ class StorageTest {
         assertThat(node.ipfs.count()).isPositive();
         node.collect();
         assertThat(node.ipfs.count()).isZero();
+    }
+
+    @Test
+    void theClusterNeitherRemovesNorWeakensALocalPin() throws Exception {
+        TestNode node = node("1MB", new MemoryStore());
+        LocalPins local = node.services.part(LocalPins.class).get();
+        List<Block> blocks = TestNode.deepFile(17, 2_000);
+        Cid root = node.put(blocks);
+        local.pin(TestNode.recursive(root)).join();
+
+        node.ipfs.unpin(root).join();
+        assertThatThrownBy(node.ipfs.pin(TestNode.direct(root))::join).hasMessageContaining("Kubo RPC API");
+        assertThat(node.collect()).isEmpty();
+
+        local.handOver(root);
+        local.pin(TestNode.direct(root)).join();
+        node.pin(root);
+        node.ipfs.unpin(root).join();
+        node.collect();
+        assertThat(blocks).map(Block::cid).filteredOn(node.ipfs::contains).containsExactly(root);
+
+        local.handOver(root);
+        node.ipfs.unpin(root).join();
+        assertThat(node.collect()).hasSize(1);
     }
 }

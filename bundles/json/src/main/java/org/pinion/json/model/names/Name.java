@@ -45,5 +45,20 @@ public record Name(
         @DocumentField(optional = true) @Nullable String ttl,
 
         @DocumentField(value = "When the IPNS record expires unless it is renewed", optional = true) @Nullable
-        Instant expires)
+        Instant expires,
+
+        @DocumentField(value = "The number of the live version, such as v2", optional = true) @Nullable
+        String version,
+
+        @DocumentField(value = "Whether /about serves about.html", optional = true)
+        boolean cleanUrls,
+
+        @DocumentField(value = "Whether missing paths get 404.html", optional = true)
+        boolean notFoundPage,
+
+        @DocumentField(value = "Whether clients upload hidden files", optional = true)
+        boolean hidden,
+
+        @DocumentField(value = "The hidden names that are published in any case", optional = true) @Nullable
+        List<String> include)
         implements Document {}

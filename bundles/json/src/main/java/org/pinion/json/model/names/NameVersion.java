@@ -29,5 +29,8 @@ public record NameVersion(
         Instant time,
         String author,
         @DocumentField(optional = true) @Nullable Long sequence,
-        @DocumentField(optional = true) @Nullable String message)
+        @DocumentField(optional = true) @Nullable String message,
+
+        @DocumentField(value = "The number of the version, such as v2", optional = true) @Nullable
+        String version)
         implements Document {}

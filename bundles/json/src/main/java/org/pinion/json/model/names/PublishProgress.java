@@ -31,5 +31,8 @@ public record PublishProgress(
         String message,
         @DocumentField(optional = true) @Nullable String path,
         @DocumentField(optional = true) @Nullable Long sequence,
-        @DocumentField(optional = true) @Nullable String hint)
+        @DocumentField(optional = true) @Nullable String hint,
+
+        @DocumentField(value = "The number of the new version, such as v2", optional = true) @Nullable
+        String version)
         implements Document {}

@@ -46,7 +46,7 @@ final class FailureEndpoints implements EndpointProvider {
             Arrays.stream(FailureReason.values()).map(FailureReason::code).toArray(String[]::new));
     private static final Parameter REASON =
             Parameter.query("reason", REASONS, "Only the pins that failed for this reason on some peer");
-    private static final Parameter CID = Parameter.query("cid", ApiSchema.STRING, "The CID of one failed pin");
+    private static final Parameter CID = Parameter.query("cid", ApiSchema.CID, "The CID or name of one failed pin");
 
     private final FailureServices services;
     private final FailureActions actions;

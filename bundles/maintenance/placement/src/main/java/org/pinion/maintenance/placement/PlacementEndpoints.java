@@ -83,7 +83,10 @@ final class PlacementEndpoints implements EndpointProvider {
                 Endpoint.get("ExplainPlacement", "/explain/{cid}", "Explains why each peer gets a pin or does not")
                         .permission(Permission.READ)
                         .parameters(
-                                Parameter.path("cid", "A CID, pinned or not; with any option, a new pin is explained"),
+                                Parameter.path(
+                                        "cid",
+                                        ApiSchema.CID,
+                                        "Any content, pinned or not; with any option, a new pin is explained"),
                                 Parameter.query("replication", factor, "Sets both replication factors"),
                                 Parameter.query("replication-min", factor, "The minimum replication factor"),
                                 Parameter.query("replication-max", factor, "The maximum replication factor"),

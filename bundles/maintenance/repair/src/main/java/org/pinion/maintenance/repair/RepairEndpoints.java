@@ -28,7 +28,7 @@ import org.pinion.spi.endpoint.Permission;
 final class RepairEndpoints {
     private static final String TAG = "Repair";
     private static final String ROW = "{name} is {state}: {message}";
-    private static final Parameter PEER = Parameter.path("peer", "A peer ID or name");
+    private static final Parameter PEER = Parameter.path("peer", ApiSchema.PEER, "A peer ID or name");
     private static final Parameter WAIT = Parameter.query(
             "wait", ApiSchema.BOOLEAN, "Reports the progress about once a second until the peer is safe to remove");
 

@@ -52,7 +52,7 @@ import org.pinion.toolkit.query.PeerOutcome;
 final class ScrubEndpoints implements EndpointProvider {
     private static final String UNKNOWN = "unknown";
     private static final Parameter PEER =
-            Parameter.query("peer", ApiSchema.STRING, "The ID or name of one peer; all peers if it is missing");
+            Parameter.query("peer", ApiSchema.PEER, "The ID or name of one peer; all peers if it is missing");
 
     private final ScrubServices services;
 
@@ -86,7 +86,7 @@ final class ScrubEndpoints implements EndpointProvider {
                                         "/scrub/copies/{cid}",
                                         "Shows when each copy of a pin was last verified"),
                                 "copies",
-                                Parameter.path("cid", "The CID of the pin"))
+                                Parameter.path("cid", ApiSchema.CID, "The CID or name of the pin"))
                         .permission(Permission.READ)
                         .response(Documents.lines(ScrubbedCopy.class))
                         .json(this::copies),

@@ -43,6 +43,7 @@ import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinCodec;
@@ -59,8 +60,8 @@ final class TrashEndpoints implements EndpointProvider {
 
     private static final Parameter PINS = Parameter.query(
             "pin",
-            ApiSchema.arrayOf(ApiSchema.STRING),
-            "The CID of a pin in the trash, or its name if no other pin there has it");
+            ApiSchema.arrayOf(ApiSchema.REFERENCE),
+            "The CID, path or URL of a pin in the trash, or its name if no other pin there has it");
     private static final List<Parameter> FILTER = List.of(
             Parameter.query(
                     "since",
@@ -201,7 +202,7 @@ final class TrashEndpoints implements EndpointProvider {
         return new TrashRestore(
                 new TrashRestore.Services(clock, state, part(PinText.class), part(PinsetImport.class), this::restored),
                 cluster,
-                new TrashSelection(cluster, state, copies),
+                selection(cluster, call),
                 request);
     }
 
@@ -222,7 +223,8 @@ final class TrashEndpoints implements EndpointProvider {
         }
         ClusterTrash cluster = cluster();
         List<String> arguments = call.texts("pin");
-        Map<PeerId, Released> released = cluster.empty(arguments.isEmpty() ? null : withParts(cluster, arguments));
+        Map<PeerId, Released> released =
+                cluster.empty(arguments.isEmpty() ? null : withParts(selection(cluster, call), arguments));
         Iterator<PeerId> peers = cluster.members().iterator();
         return new Cursor<>() {
             @Override
@@ -245,8 +247,15 @@ final class TrashEndpoints implements EndpointProvider {
         };
     }
 
-    private List<Cid> withParts(ClusterTrash cluster, List<String> arguments) {
-        TrashSelection selection = new TrashSelection(cluster, part(PinState.class), copies);
+    private TrashSelection selection(ClusterTrash cluster, EndpointCall call) {
+        return new TrashSelection(
+                cluster,
+                part(PinState.class),
+                copies,
+                path -> part(ContentResolver.class).cid(path, call.exchange().caller()));
+    }
+
+    private static List<Cid> withParts(TrashSelection selection, List<String> arguments) {
         List<Cid> cids = new ArrayList<>();
         for (TrashedPin found : selection.resolve(arguments)) {
             if (found.pin().type() == PinType.META) {

@@ -19,9 +19,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -36,6 +40,7 @@ final class TrashSelection {
     private final ClusterTrash cluster;
     private final PinState state;
     private final NodeCopies copies;
+    private final Function<String, Cid> paths;
 
     /**
      * The parts of a sharded pin that are not in the pin set.
@@ -45,14 +50,16 @@ final class TrashSelection {
      */
     record ShardedParts(List<TrashedPin> found, int missing) {}
 
-    TrashSelection(ClusterTrash cluster, PinState state, NodeCopies copies) {
+    /** {@code paths} follows a path to the CID at its end. */
+    TrashSelection(ClusterTrash cluster, PinState state, NodeCopies copies, Function<String, Cid> paths) {
+        this.paths = paths;
         this.cluster = cluster;
         this.state = state;
         this.copies = copies;
     }
 
     /**
-     * The pins with those CIDs or names, each once.
+     * The pins with those CIDs, paths, URLs or names, each once. A name is that of a pin in the trash, never of one in the pin set.
      *
      * @throws ClusterException if an argument names no pin in the trash, or several
      */
@@ -76,10 +83,14 @@ final class TrashSelection {
     }
 
     private static @Nullable Cid cid(String argument) {
+        return path(argument).flatMap(IpfsPath::bareCid).orElse(null);
+    }
+
+    private static Optional<IpfsPath> path(String argument) {
         try {
-            return Cid.parse(argument.startsWith("/ipfs/") ? argument.substring("/ipfs/".length()) : argument);
+            return ContentReferences.parseExplicit(argument);
         } catch (IllegalArgumentException name) {
-            return null;
+            return Optional.empty();
         }
     }
 
@@ -91,6 +102,10 @@ final class TrashSelection {
             throw new ClusterException(ErrorCode.NOT_FOUND, name + " is pinned, so it is not in the trash");
         }
         ClusterTrash.Page page = cluster.latest(TrashFilter.named(name), MAX_NAMED);
+        // Names come first, because the versions of a followed name are named by its /ipns/ path.
+        if (page.pins().isEmpty() && cid == null && path(name).isPresent()) {
+            return resolve(List.of(paths.apply(name).toString())).get(0);
+        }
         if (page.pins().isEmpty()) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,

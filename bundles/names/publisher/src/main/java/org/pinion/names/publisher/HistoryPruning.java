@@ -35,6 +35,7 @@ final class HistoryPruning {
     private HistoryPruning() {}
 
     static void prune(NameStore store, VersionHistory history, Instant now) {
+        storeDerivedDetails(store, history);
         String name = history.name();
         Instant old = now.minus(RETENTION);
         boolean wasRemovedLongAgo =
@@ -69,6 +70,15 @@ final class HistoryPruning {
                 && history.attempts().isEmpty()
                 && history.keys().isEmpty()) {
             store.deleteHead(name);
+        }
+    }
+
+    /** Details that are derived from older versions would change when those are deleted. */
+    private static void storeDerivedDetails(NameStore store, VersionHistory history) {
+        if (!history.isFollow() && history.versions().size() > MAX_HISTORY) {
+            history.versions().stream()
+                    .filter(version -> version.details() == null)
+                    .forEach(version -> store.put(history.name(), version.withDetails(history.details(version))));
         }
     }
 }

@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.pinion.common.ResolvConf;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.resolver.NameCache.Timed;
@@ -34,7 +35,6 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.NioClient;
 import org.xbill.DNS.Rcode;
-import org.xbill.DNS.ResolverConfig;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.TXTRecord;
@@ -51,15 +51,17 @@ final class DnsLinkClient {
     private static final int ROUNDS = 2;
 
     private final List<InetSocketAddress> configured;
+    private final ResolvConf system;
     private final Duration timeout;
 
     /**
      * Creates a client.
      *
-     * @param servers asked in this order; empty for those of the operating system
+     * @param servers asked in this order; empty for those of {@code system}
      * @param timeout for one response of one server
      */
-    DnsLinkClient(List<InetSocketAddress> servers, Duration timeout) {
+    DnsLinkClient(List<InetSocketAddress> servers, ResolvConf system, Duration timeout) {
+        this.system = system;
         this.configured = servers;
         this.timeout = timeout;
     }
@@ -99,8 +101,7 @@ final class DnsLinkClient {
     }
 
     private List<org.xbill.DNS.Record> query(Name name) {
-        List<InetSocketAddress> servers =
-                configured.isEmpty() ? ResolverConfig.getCurrentConfig().servers() : configured;
+        List<InetSocketAddress> servers = configured.isEmpty() ? systemServers() : configured;
         Set<String> reasons = new LinkedHashSet<>();
         for (int round = 0; round < ROUNDS; round++) {
             for (InetSocketAddress server : servers) {
@@ -123,6 +124,17 @@ final class DnsLinkClient {
                 ErrorCode.UNAVAILABLE,
                 "the lookup of " + name.toString(true) + " failed: " + String.join("; ", reasons)
                         + "; check the domain's name servers and names.resolver.dns_servers");
+    }
+
+    private List<InetSocketAddress> systemServers() {
+        try {
+            return system.servers();
+        } catch (IOException e) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "cannot read " + system.file() + ": " + e + "; correct that, or set names.resolver.dns_servers",
+                    e);
+        }
     }
 
     private static Timed<IpfsPath> choose(String domain, List<TXTRecord> records, long aliasTtlSeconds) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.ResolvConf;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.names.resolver.NameCache.Timed;
 import org.pinion.spi.exec.Executors;
@@ -57,7 +58,8 @@ final class DnsLinks implements AutoCloseable {
                 ? node.dnsLink(domain).thenApply(path -> new Timed<>(path, KUBO_TTL))
                 : workers.call(BUSY, () -> {
                     usedDns = true;
-                    return new DnsLinkClient(settings.dnsServers(), settings.dnsTimeout()).lookUp(domain);
+                    return new DnsLinkClient(settings.dnsServers(), ResolvConf.SYSTEM, settings.dnsTimeout())
+                            .lookUp(domain);
                 });
         return found.thenApply(link -> new Timed<>(link.value(), RecordRouting.least(link.ttl(), settings.maxTtl())));
     }

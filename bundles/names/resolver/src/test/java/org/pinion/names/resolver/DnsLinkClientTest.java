@@ -25,6 +25,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.common.ResolvConf;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.itests.testkit.DnsServer;
 import org.pinion.names.resolver.NameCache.Timed;
@@ -84,6 +86,7 @@ class DnsLinkClientTest {
                 IntStream.of(ports)
                         .mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .toList(),
+                new ResolvConf(folder.resolve("unused"), dns.port()),
                 timeout);
     }
 
@@ -147,5 +150,15 @@ class DnsLinkClientTest {
             server.send(new DatagramPacket(wire, wire.length, query.getSocketAddress()));
             assertThatThrownBy(lookup::join).hasMessageContaining("or they form a loop");
         }
+    }
+
+    @Test
+    void aChangedResolvConfAppliesToTheNextLookup() throws IOException {
+        Path file = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.2");
+        DnsLinkClient client = new DnsLinkClient(List.of(), new ResolvConf(file, dns.port()), Duration.ofSeconds(1));
+        assertThatThrownBy(() -> client.lookUp("site.test")).hasMessageContaining("127.0.0.2");
+
+        Files.writeString(file, "nameserver 127.0.0.1");
+        assertThat(client.lookUp("site.test").value()).hasToString(A + "/docs");
     }
 }

@@ -32,8 +32,6 @@ import org.pinion.toolkit.table.TableRows;
  */
 final class SecretRecipients {
 
-    private static final RowCodec<String> TEXT = RowCodec.text(text -> text, (key, text) -> text);
-
     private final Part<TrustPolicy> trust;
     private final Part<Consensus> consensus;
     private final TrustTables invited;
@@ -43,7 +41,7 @@ final class SecretRecipients {
         trust = parts.of(TrustPolicy.class);
         consensus = parts.of(Consensus.class);
         invited = new TrustTables(parts);
-        inviters = Table.of(TrustRecord.INVITERS_TABLE, TEXT).open(parts);
+        inviters = Table.of(TrustRecord.INVITERS_TABLE, RowCodec.TEXT).open(parts);
     }
 
     /** Whether the peer is listed as trusted, has joined by invitation or issued one, or is a Raft member. */

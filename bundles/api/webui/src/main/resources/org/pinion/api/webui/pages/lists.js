@@ -109,14 +109,14 @@ export function importButton(onChange) {
 /**
  * Sends a list to the peer.
  *
- * @param {{action: string, body: Blob, dryRun: boolean, signal: AbortSignal}} request
+ * @param {{action: string, body: Blob, choice: URLSearchParams, dryRun: boolean, signal: AbortSignal}} request
  * @param {function(Object): void} onProgress gets the counts so far
  * @return {Promise<Report>}
  */
-async function sendList({action, body, dryRun, signal}, onProgress) {
+async function sendList({action, body, choice, dryRun, signal}, onProgress) {
   const report = {summary: null, pins: [], failures: []};
   const query = {'dry-run': dryRun, merge: action === 'pin' ? true : null, summary: true, quiet: !dryRun || body.size > MAX_PREVIEW_BYTES};
-  await eachItem(`bulk/${action}`, query, signal, (result) => {
+  await eachItem(`bulk/${action}?${choice}`, query, signal, (result) => {
     if (result.summary) {
       report.summary = result.summary;
       onProgress(result.summary);
@@ -135,9 +135,11 @@ async function sendList({action, body, dryRun, signal}, onProgress) {
 function describeCounts(summary, dryRun) {
   const labels = {
     added: dryRun ? 'to pin' : 'pinned', changed: dryRun ? 'to change' : 'changed', removed: dryRun ? 'to unpin' : 'unpinned',
-    unchanged: 'already pinned', skipped: 'indirect and skipped', failed: dryRun ? 'with errors' : 'failed',
+    unchanged: 'already pinned', path_pins: 'along their paths', skipped: `skipped (${Object.keys(summary.skip_reasons).join(', ')})`,
+    left_out: 'left out', failed: dryRun ? 'with errors' : 'failed',
   };
-  return Object.entries(labels).filter(([key]) => summary[key] > 0).map(([key, label]) => `${count(summary[key])} ${label}`).join(', ') || 'The list has no CIDs';
+  const counts = {...summary, failed: summary.failed - summary.left_out};
+  return Object.entries(labels).filter(([key]) => counts[key] > 0).map(([key, label]) => `${count(counts[key])} ${label}`).join(', ') || 'The list has no CIDs';
 }
 
 function describeReport({summary, pins, failures}, dryRun) {
@@ -152,6 +154,26 @@ function describeReport({summary, pins, failures}, dryRun) {
   ];
 }
 
+/**
+ * The checkboxes that choose among the CIDs of a list, named like the parameters of the request.
+ *
+ * @param {{fields: Object<string, number>, left_out: number, incomplete: boolean}} summary of a dry run without a choice
+ * @return {HTMLElement[]}
+ */
+function choiceBoxes(summary) {
+  const box = (name, value, label) => h('label', {class: 'check'}, h('input', {type: 'checkbox', name, value}), label);
+  const fields = Object.entries(summary.fields);
+  const boxes = [];
+  if (summary.left_out > 0 || fields.length > 1) {
+    boxes.push(h('p', null, 'Choose the columns or fields to use:'), box('all-fields', 'true', 'All of them'),
+        ...fields.map(([name, cids]) => box('field', name, `${name} (${plural(cids, 'CID')})`)));
+  }
+  if (summary.incomplete) {
+    boxes.push(box('partial', 'true', 'Accept this part of the export'));
+  }
+  return boxes;
+}
+
 /** Each change of the input is checked with a dry run, and only a checked list can be applied. */
 function openImport(onChange) {
   let file = null;
@@ -162,10 +184,18 @@ function openImport(onChange) {
   const fileName = h('b', null, 'Drop a list here');
   const pasted = h('textarea', {rows: 3, class: 'mono', spellcheck: 'false', placeholder: 'bafy…, one on each line', oninput: () => take(null)});
   const action = h('select', {onchange: () => take(file)}, h('option', {value: 'pin'}, 'Pin the CIDs'), h('option', {value: 'unpin'}, 'Unpin the CIDs'));
+  const choices = h('form', {class: 'options', hidden: true, onchange: ({target}) => {
+    const rival = {'field': 'all-fields', 'all-fields': 'field'}[target.name];
+    for (const other of choices.elements) {
+      other.checked &&= other.name !== rival;
+    }
+    restart();
+    run(true);
+  }});
   const inputs = h('div', {class: 'options'},
-      h('div', {class: 'zone'}, icon('upload'), h('p', null, fileName), h('p', null, 'CIDs or URLs, the output of ipfs pin ls, CSV or JSON'),
+      h('div', {class: 'zone'}, icon('upload'), h('p', null, fileName), h('p', null, 'CIDs or URLs, the output of ipfs pin ls or add, CSV or JSON'),
           button('Choose a list', {onclick: () => chooser.click()}), chooser),
-      h('label', null, 'or paste it', pasted), h('label', null, 'Action', action));
+      h('label', null, 'or paste it', pasted), h('label', null, 'Action', action), choices);
   const results = h('div', {class: 'options list-results', 'aria-live': 'polite'});
   const submit = button('Pin', {kind: 'primary', disabled: true, onclick: () => apply()});
   const box = dialog('Import a list', h('div', {class: 'options'}, inputs, results), [button('Close', {onclick: () => box.close()}), submit]);
@@ -175,12 +205,17 @@ function openImport(onChange) {
     const progress = h('p', null, dryRun ? 'Checking the list…' : 'Working… Closing this dialog stops it.');
     show(results, progress);
     try {
-      const report = await sendList({action: action.value, body: file ?? new Blob([pasted.value]), dryRun, signal}, (summary) => {
+      const choice = new URLSearchParams(new FormData(choices));
+      const report = await sendList({action: action.value, body: file ?? new Blob([pasted.value]), choice, dryRun, signal}, (summary) => {
         progress.textContent = `${describeCounts(summary, dryRun)}…`;
       });
       signal.throwIfAborted();
       show(results, describeReport(report, dryRun));
-      changes = report.summary.added + report.summary.changed + report.summary.removed;
+      if (choices.hidden) {
+        show(choices, choiceBoxes(report.summary));
+        choices.hidden = choices.elements.length === 0;
+      }
+      changes = report.summary.added + report.summary.changed + report.summary.removed + report.summary.path_pins;
       submit.disabled = !dryRun || changes === 0;
     } catch (error) {
       if (!signal.aborted) {
@@ -189,14 +224,19 @@ function openImport(onChange) {
       }
     }
   };
-  const take = (chosen) => {
+  const restart = () => {
     running.abort();
     running = new AbortController();
     clearTimeout(typing);
+    submit.disabled = true;
+  };
+  const take = (chosen) => {
+    restart();
+    show(choices);
+    choices.hidden = true;
     file = chosen ?? null;
     chooser.value = '';
     fileName.textContent = file?.name ?? 'Drop a list here';
-    submit.disabled = true;
     submit.querySelector('span').textContent = action.value === 'pin' ? 'Pin' : 'Unpin';
     show(results);
     if (file) {

@@ -42,6 +42,7 @@ function published(signal) {
       Name: ({name}) => h('a', {href: `#/names/${encodeURIComponent(name)}`}, h('b', null, name)),
       State: ({state, cid, pending}) => [badge(state, STATES), cid && pending && note('a new version is being replicated')],
       Address: ({path}) => path && h('span', {class: 'mono', title: path}, short(path, 14)),
+      Version: ({version}) => version,
       Content: ({cid}) => cid && pinLink({cid}),
       Updated: ({updated}) => updated && ago(updated),
       Actions: ({name, path, cid}) => cid && actions(
@@ -77,12 +78,13 @@ function followed(signal) {
 function versions(name, signal) {
   const path = `names/${encodeURIComponent(name)}`;
   return panel('Versions', signal, async (action) => [table(await list(`${path}/versions`, null, signal).catch(noneIfUnknown), {
+    Version: ({version}) => version,
     Time: ({time}) => ago(time),
-    State: ({state, message}) => [badge(state, STATES), state === 'failed' && note(message)],
+    State: ({state, message}) => [badge(state, STATES), note(message)],
     Content: ({cid}) => pinLink({cid}),
     By: ({author}) => author,
-    Actions: ({cid, state}) => state === 'kept' && forManagers(action('Restore', {
-      method: 'POST', path: `${path}/rollback`, query: {cid}, subject: short(cid), warning: `${name} will point to this version.`,
+    Actions: ({cid, state, version}) => state === 'kept' && forManagers(action('Restore', {
+      method: 'POST', path: `${path}/rollback`, query: {cid}, subject: version, warning: `${name} will point to this version.`,
     })),
   }, 'This name has no versions.')]);
 }

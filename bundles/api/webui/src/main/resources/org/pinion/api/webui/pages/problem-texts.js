@@ -94,6 +94,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'ipfs-gc-blocked': {title: 'Garbage collection is blocked on PEER', link: STORAGE},
   'ipfs-codec-missing': {title: 'A codec is missing on PEER'},
   'ipfs-pins-unreadable': {title: 'Pin records are corrupt on PEER'},
+  'ipfs-local-pins': {title: 'Pins have their only copy on PEER'},
   'ipfs-pin-unsupported': {title: 'A pin is not supported on PEER'},
   'ipfs-not-providing': {title: 'Content is not provided to the DHT by PEER'},
   'disk-unreadable': {title: 'The free space is unknown on PEER'},

@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pinion.client.ApiException;
 import org.pinion.client.ExternalApi;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.ipld.dag.Block;
@@ -116,13 +117,23 @@ public final class KuboSource extends ImportSource {
 
     @Override
     void create(SourcePin pin, PinOptions options, TargetCluster cluster) throws IOException {
-        if (pin.kind() == SourcePin.Kind.DIRECT) {
-            // An add always pins recursively.
-            List<PeerId> holders = upload(pin, cluster, car -> cluster.store(car, options, false));
-            cluster.pin(pin.cid(), options.toBuilder().userAllocations(holders).build());
-        } else {
+        if (pin.kind() != SourcePin.Kind.DIRECT) {
             upload(pin, cluster, car -> cluster.add(car, options));
+            return;
         }
+        List<PeerId> holders;
+        try {
+            // IPFS Cluster and earlier releases pin every add recursively, so the block is stored first where that is
+            // allowed.
+            holders = upload(pin, cluster, car -> cluster.store(car, options, false));
+        } catch (ApiException e) {
+            if (e.code() != 403) {
+                throw e;
+            }
+            upload(pin, cluster, car -> cluster.add(car, options));
+            return;
+        }
+        cluster.pin(pin.cid(), options.toBuilder().userAllocations(holders).build());
     }
 
     @Override

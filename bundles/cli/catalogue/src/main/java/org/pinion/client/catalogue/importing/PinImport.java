@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClusterClient;
@@ -30,6 +32,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * One import, in three phases: it lists the source, hands the cluster each pin that has not arrived yet, and waits until
@@ -197,20 +201,43 @@ public final class PinImport implements AutoCloseable {
                     : () -> pending.add(new PendingPin(pin.cid(), pin.name(), false).toRow());
         } catch (SourceRefusal refusal) {
             return salvage(pin, String.valueOf(refusal.getMessage()));
-        } catch (IOException | ApiException e) {
+        } catch (IOException | ApiException | IllegalArgumentException e) {
             return () -> failures.add(List.of(cid, pin.name(), String.valueOf(e.getMessage())));
         }
     }
 
     private void complete(SourcePin pin, Pin existing, Arrival arrival, boolean deepen) throws IOException {
         TargetCluster.Holders holders = cluster.holders(existing, arrival);
-        if (deepen) {
-            source.supply(pin, new TargetCluster.Holders(holders.placement(), false), cluster);
-            PinOptions.Builder options = existing.options().toBuilder().mode(PinMode.RECURSIVE);
-            cluster.pin(pin.cid(), (pin.origins().isEmpty() ? options : options.origins(pin.origins())).build());
-        } else {
-            source.supply(pin, holders, cluster);
+        try {
+            source.supply(pin, deepen ? new TargetCluster.Holders(holders.placement(), false) : holders, cluster);
+        } catch (ApiException e) {
+            PinMode mode = pin.kind() == SourcePin.Kind.DIRECT ? PinMode.DIRECT : PinMode.RECURSIVE;
+            if (e.code() != 403
+                    || existing.type() != PinType.DATA
+                    || (!deepen && mode != existing.options().mode())) {
+                throw e;
+            }
+            // Only administrators store blocks without pinning them, so others add the pin again with its options.
+            PinOptions same = OwnerMarks.strip(existing).options();
+            source.create(
+                    pin,
+                    (deepen ? deepened(same) : same.toBuilder())
+                            .userAllocations(existing.allocations())
+                            .build(),
+                    cluster);
+            return;
         }
+        if (deepen) {
+            PinOptions.Builder options = deepened(existing.options());
+            cluster.pin(pin.cid(), (pin.origins().isEmpty() ? options : options.origins(pin.origins())).build());
+        }
+    }
+
+    /** The expiry of a pin that only keeps a path readable was not chosen for the content itself. */
+    private static PinOptions.Builder deepened(PinOptions direct) {
+        Map<String, String> metadata = new TreeMap<>(direct.metadata());
+        Instant expiry = metadata.remove(PinMerge.PATH_KEY) == null ? direct.expireAt() : null;
+        return direct.toBuilder().mode(PinMode.RECURSIVE).metadata(metadata).expireAt(expiry);
     }
 
     private Runnable salvage(SourcePin pin, String reason) {

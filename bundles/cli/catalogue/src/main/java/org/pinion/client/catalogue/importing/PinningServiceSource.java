@@ -18,9 +18,12 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +42,14 @@ public final class PinningServiceSource extends ImportSource {
     /** The states of a pin request. */
     public static final List<String> STATES = List.of("queued", "pinning", "pinned", "failed");
 
-    /** The specification's limits. */
-    private static final int PAGE_SIZE = 1000;
-
+    /** The specification's limit. */
     private static final int MAX_ORIGINS = 20;
+
     private static final int MAX_PAGE_BYTES = 16 << 20;
     private static final int MAX_PAGE_ATTEMPTS = 4;
 
     private final String address;
-    private final String states;
+    private final List<String> states;
     private final SourceRequests requests;
     private final ImportContext context;
 
@@ -59,7 +61,7 @@ public final class PinningServiceSource extends ImportSource {
      */
     public PinningServiceSource(SourceAccess access, List<String> states, ImportContext context) {
         this.address = access.address();
-        this.states = String.join(",", states);
+        this.states = List.copyOf(states);
         this.requests = new SourceRequests(
                 access.withoutSuffix("/pins"), access.token().isEmpty() ? "" : "Bearer " + access.token(), context);
         this.context = context;
@@ -67,25 +69,96 @@ public final class PinningServiceSource extends ImportSource {
 
     @Override
     void list(Listing listing) throws IOException {
-        TimePager pager = new TimePager();
-        while (!pager.isAtEnd()) {
-            Object page = fetch(pager.before());
-            List<TimePager.Entry> entries = new ArrayList<>();
-            for (Object result : JsonRows.items(page, "results")) {
-                String id = JsonRows.text(result, "requestid") + " " + JsonRows.text(result, "pin.cid");
-                entries.add(new TimePager.Entry(id, created(result), result));
+        Set<String> seen = new StatusList(String.join(",", states), listing).reportAll();
+        for (String state : states) {
+            // Some services apply only one of several statuses, or none.
+            if (states.size() > 1 && !seen.contains(state)) {
+                StatusList alone = new StatusList(state, listing);
+                if (alone.probe(1, null, null).entries().stream()
+                        .anyMatch(entry -> status(entry).equals(state))) {
+                    alone.reportAll();
+                }
+                alone.reportUndated();
             }
-            pager.accept(Long.parseLong(JsonRows.text(page, "count")), entries)
-                    .forEach(entry -> report(entry.result(), listing));
         }
-        pager.problem()
-                .ifPresent(problem -> listing.incomplete(address + " " + problem
-                        + ". Export its list of pins in another way, and pin that with: pin add --file"));
     }
 
-    private Object fetch(@Nullable Instant before) throws IOException {
-        String target = "/pins?limit=" + PAGE_SIZE + "&status=" + states
-                + (before == null ? "" : "&before=" + before.toString().replace(":", "%3A"));
+    private static String status(PagedList.Entry entry) {
+        return JsonRows.text(entry.result(), "status");
+    }
+
+    /** The pins that the service lists for one value of the parameter {@code status}. */
+    private final class StatusList implements PagedList {
+        private final String filter;
+        private final Listing listing;
+
+        /** Entries without a valid creation time, which can be imported but not paged by. */
+        private final Map<String, Object> undated = new LinkedHashMap<>();
+
+        StatusList(String filter, Listing listing) {
+            this.filter = filter;
+            this.listing = listing;
+        }
+
+        /** Returns which of the requested statuses occurred. */
+        Set<String> reportAll() throws IOException {
+            Set<String> seen = new HashSet<>();
+            Optional<String> problem = TimePager.list(this, entry -> {
+                if (states.contains(status(entry))) {
+                    seen.add(status(entry));
+                }
+                report(entry.result(), listing);
+            });
+            if (undated.isEmpty()) {
+                problem.ifPresent(this::incomplete);
+            }
+            undated.values().forEach(result -> seen.add(JsonRows.text(result, "status")));
+            reportUndated();
+            return seen;
+        }
+
+        void reportUndated() {
+            undated.values().forEach(result -> report(result, listing));
+            undated.values().stream()
+                    .findFirst()
+                    .ifPresent(result -> incomplete("cannot be paged: the creation time \""
+                            + requests.redact(JsonRows.text(result, "created")) + "\" is not RFC 3339"));
+            undated.clear();
+        }
+
+        private void incomplete(String problem) {
+            listing.incomplete(address + " " + problem
+                    + ". Export its list of pins in another way, and pin that with: pin add --file");
+        }
+
+        @Override
+        public Page fetch(int limit, @Nullable Instant before, @Nullable Instant after) throws IOException {
+            Object page = request("/pins?limit=" + limit + "&status=" + filter + parameter("before", before)
+                    + parameter("after", after));
+            List<Entry> entries = new ArrayList<>();
+            for (Object result : JsonRows.items(page, "results")) {
+                String id = JsonRows.text(result, "requestid") + " " + JsonRows.text(result, "pin.cid");
+                try {
+                    entries.add(new Entry(
+                            id,
+                            OffsetDateTime.parse(JsonRows.text(result, "created"))
+                                    .toInstant(),
+                            result));
+                } catch (DateTimeParseException e) {
+                    if (undated.size() < MAX_LIMIT) {
+                        undated.put(id, result);
+                    }
+                }
+            }
+            return new Page(Long.parseLong(JsonRows.text(page, "count")), entries);
+        }
+    }
+
+    private static String parameter(String name, @Nullable Instant time) {
+        return time == null ? "" : "&" + name + "=" + time.toString().replace(":", "%3A");
+    }
+
+    private Object request(String target) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try (JsonRows rows = new JsonRows(requests.send("GET", target), false, MAX_PAGE_BYTES, () -> {})) {
                 Object page = rows.next() ? rows.row() : Map.of();
@@ -106,17 +179,6 @@ public final class PinningServiceSource extends ImportSource {
                 }
             }
             context.pause(SourceRequests.BACKOFF.after(attempt));
-        }
-    }
-
-    private Instant created(Object result) throws IOException {
-        String text = JsonRows.text(result, "created");
-        try {
-            return OffsetDateTime.parse(text).toInstant();
-        } catch (DateTimeParseException e) {
-            throw new IOException(
-                    address + " cannot be paged: the creation time \"" + requests.redact(text) + "\" is not RFC 3339",
-                    e);
         }
     }
 

@@ -24,6 +24,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.pinion.client.ExternalApi;
 import org.pinion.client.catalogue.json.JsonRows;
@@ -31,8 +32,8 @@ import org.pinion.common.Backoff;
 import org.pinion.common.Redaction;
 
 /**
- * Sends requests to a source, and repeats them with backoff while it is rate-limiting or unavailable. Once a source has
- * stayed unavailable, further requests fail at once. No message contains the token. Any thread.
+ * Sends requests to a source, and repeats them with backoff while it is rate-limiting or unavailable. Once several requests
+ * in a row have failed that way, further ones fail at once. No message contains the token. Any thread.
  */
 final class SourceRequests implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 4;
@@ -43,10 +44,14 @@ final class SourceRequests implements AutoCloseable {
     private static final int MAX_ERROR_CHARS = 300;
     private static final int TOO_MANY_REQUESTS = 429;
 
+    /** A single request may fail because of its pin, as when a proxy gives up on a large export. */
+    private static final int FAILURES_FOR_OUTAGE = 3;
+
     private final SourceAccess access;
     private final String authorization;
     private final ExternalApi api;
     private final ImportContext context;
+    private final AtomicInteger failuresInARow = new AtomicInteger();
     private volatile boolean responded;
     private volatile String outage = "";
 
@@ -71,6 +76,7 @@ final class SourceRequests implements AutoCloseable {
                 ExternalApi.Response response = api.request(method, target);
                 responded = true;
                 if (response.status() == 200) {
+                    failuresInARow.set(0);
                     return response;
                 }
                 problem = describe(response);
@@ -93,11 +99,13 @@ final class SourceRequests implements AutoCloseable {
                 maxAttempts = responded && !(e instanceof SocketTimeoutException) ? MAX_ATTEMPTS : 1;
             }
             if (attempt >= maxAttempts) {
-                outage = problem;
-            } else {
-                context.notice(problem + "; retrying in " + Math.max(1, delay.toSeconds()) + " s");
-                context.pause(delay);
+                if (failuresInARow.incrementAndGet() >= FAILURES_FOR_OUTAGE) {
+                    outage = problem;
+                }
+                throw new SourceRefusal(503, problem);
             }
+            context.notice(problem + "; retrying in " + Math.max(1, delay.toSeconds()) + " s");
+            context.pause(delay);
         }
         throw new SourceRefusal(503, outage);
     }

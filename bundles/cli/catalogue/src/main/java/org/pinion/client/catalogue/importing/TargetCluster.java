@@ -34,6 +34,7 @@ import org.pinion.client.ListResult;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
@@ -93,8 +94,15 @@ final class TargetCluster {
         });
     }
 
+    /** Retries a pin now, if the caller's role may ask for that. */
     void recover(Cid cid) {
-        retrying(() -> client.recover(cid, false));
+        try {
+            retrying(() -> client.recover(cid, false));
+        } catch (ApiException e) {
+            if (e.code() != 403) {
+                throw e;
+            }
+        }
     }
 
     Holders holders(Pin pin, Arrival arrival) {
@@ -120,14 +128,14 @@ final class TargetCluster {
     /** A pin that others own ends with them, so the caller pins it too, with the options that it has. */
     void retain(Pin existing) {
         if (OwnerMarks.isMarked(existing)) {
-            retrying(() -> merge(existing.cid()));
+            retrying(() -> merge(existing.cid(), existing.options().mode() == PinMode.DIRECT ? PinMode.DIRECT : null));
         }
     }
 
-    private Cid merge(Cid cid) {
+    private Cid merge(Cid cid, @Nullable PinMode mode) {
         InputStream list = new ByteArrayInputStream((cid + "\n").getBytes(StandardCharsets.US_ASCII));
         client.lists()
-                .pin(new ListCalls.Request(list, "", false, Runnable::run), PinOptions.NONE, null)
+                .pin(new ListCalls.Request(list, "", false, Runnable::run), PinOptions.NONE, mode)
                 .forEach(result -> {
                     if (result instanceof ListResult.Failure failure) {
                         throw failure.error();
@@ -155,7 +163,7 @@ final class TargetCluster {
         return upload(car, carParams(options, false, false));
     }
 
-    /** As {@link #add}, without changing the pin set. */
+    /** As {@link #add}, without changing the pin set. Fails with 403 unless the caller is an administrator. */
     List<PeerId> store(InputStream car, PinOptions placement, boolean onlyContacted) throws IOException {
         return upload(car, carParams(placement, onlyContacted, true));
     }
@@ -213,7 +221,8 @@ final class TargetCluster {
             } catch (ApiException e) {
                 boolean temporary = e.code() == 0 || e.code() == 429 || (e.code() >= 502 && e.code() <= 504);
                 if (!temporary || attempt == MAX_ATTEMPTS) {
-                    if (e.code() == 401 || e.code() == 403 || (temporary && !responds())) {
+                    // A 403 concerns one request: its options, its size or the role that it needs.
+                    if (e.code() == 401 || (temporary && !responds())) {
                         outage = e;
                     }
                     throw e;

@@ -13,139 +13,67 @@
  */
 package org.pinion.client.catalogue.importing;
 
-import java.time.Duration;
+import java.io.IOException;
 import java.time.Instant;
-import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.client.catalogue.importing.PagedList.Entry;
+import org.pinion.client.catalogue.importing.PagedList.Page;
 
 /**
  * Pages through a list whose only cursor is {@code before}, a creation time. Asking for the entries before the oldest one
- * of a page would skip others with the same time, so consecutive pages overlap and repeated entries are dropped. Detects
- * services that page wrongly. Pure; for one thread.
+ * of a page would skip others with the same time, so consecutive pages overlap and repeated entries are dropped. Only an
+ * empty page ends the list, because services return fewer entries than requested, and some count only those of the page.
  */
 final class TimePager {
     /** Bounds the memory, and ends the listing of a service that invents entries without moving on in time. */
     private static final int MAX_OVERLAP = 100_000;
 
-    /**
-     * An entry of a page.
-     *
-     * @param id identifies it within the list
-     * @param created its position in the list, which is sorted newest first
-     * @param result what the service sent
-     */
-    record Entry(String id, Instant created, Object result) {}
+    private TimePager() {}
 
-    /** The entries that the next page may repeat. */
-    private final Map<String, Instant> overlap = new HashMap<>();
-
-    private @Nullable Instant before;
-    private boolean atEnd;
-    private long announced;
-    private long listed;
-    private int largestPage;
-    private String fault = "";
-    private String suspicion = "";
-
-    boolean isAtEnd() {
-        return atEnd;
-    }
-
-    /** The cursor of the next request; null for the first. */
-    @Nullable
-    Instant before() {
-        return before;
-    }
-
-    /**
-     * Takes the response to the latest request and returns its new entries. Only an empty page ends the list, because
-     * services return fewer entries than requested, and some count only those of the page.
-     *
-     * @param count how many entries match the request according to the service
-     */
-    List<Entry> accept(long count, List<Entry> page) {
-        Instant requested = before;
-        announced = requested == null ? count : announced;
-        if (page.isEmpty()) {
-            atEnd = true;
-            return page;
-        }
-        List<Entry> fresh = new ArrayList<>();
-        for (Entry entry : page) {
-            if (overlap.put(entry.id(), entry.created()) == null) {
-                fresh.add(entry);
+    /** Delivers the entries. Returns why they may not be all, in words that follow the service's name. */
+    static Optional<String> list(PagedList list, Consumer<Entry> receiver) throws IOException {
+        Page page = list.fetch(PagedList.MAX_LIMIT, null, null);
+        CompletenessCheck check = new CompletenessCheck(list, page);
+        Map<String, Instant> overlap = new HashMap<>();
+        Instant before = null;
+        while (page.size() > 0) {
+            List<Entry> fresh = page.entries().stream()
+                    .filter(entry -> overlap.put(entry.id(), entry.created()) == null)
+                    .toList();
+            fresh.forEach(receiver);
+            check.add(page, fresh.size());
+            if (before != null && page.newest().isAfter(before)) {
+                return check.unconfirmed("it ignores the parameter \"before\"");
             }
+            Instant next = next(before, page, fresh.isEmpty());
+            // The first page is kept whole, to recognize it when a service that ignores the cursor repeats it.
+            if (!check.isSinglePage()) {
+                overlap.values().removeIf(created -> created.isAfter(next));
+            }
+            if (overlap.size() > MAX_OVERLAP) {
+                return check.unconfirmed("more than " + MAX_OVERLAP + " pins have the creation time " + page.oldest());
+            }
+            before = next;
+            page = list.fetch(PagedList.MAX_LIMIT, before, null);
         }
-        List<Instant> times = page.stream().map(Entry::created).toList();
-        Instant newest = Collections.max(times);
-        Instant oldest = Collections.min(times);
-        if (requested != null && newest.isAfter(requested)) {
-            atEnd = true;
-            // A list that fits into one page is complete without paging.
-            fault = listed == announced && fresh.isEmpty() ? "" : "ignores the parameter \"before\"";
-            return fresh;
-        }
-        listed += fresh.size();
-        largestPage = Math.max(largestPage, page.size());
-        if (!times.equals(times.stream().sorted(Comparator.reverseOrder()).toList())) {
-            suspicion = "it does not list the newest pins first";
-        } else if (newest.equals(oldest) && page.size() == largestPage && count > page.size()) {
-            suspicion = "more pins have the creation time " + oldest + " than fit into a page";
-        }
-        Instant next = next(oldest, newest, resolution(times), fresh.isEmpty());
-        before = next;
-        // The first page is kept whole, to recognize it when a service that ignores the cursor repeats it.
-        if (listed > largestPage) {
-            overlap.values().removeIf(created -> created.isAfter(next));
-        }
-        if (overlap.size() > MAX_OVERLAP) {
-            atEnd = true;
-            fault = "lists more than " + MAX_OVERLAP + " pins with the creation time " + oldest;
-        }
-        return fresh;
+        return check.finish();
     }
 
-    private Instant next(Instant oldest, Instant newest, Duration resolution, boolean exhausted) {
-        Instant requested = before;
+    private static Instant next(@Nullable Instant requested, Page page, boolean exhausted) {
+        Instant oldest = page.oldest();
         if (exhausted && requested != null) {
             // Some services include the time of the cursor itself, and need one step more.
-            return requested.isAfter(oldest) ? oldest : oldest.minus(resolution);
+            return requested.isAfter(oldest) ? oldest : oldest.minus(page.resolution());
         }
         // A whole second is also safe with services that cut off the fraction of the cursor.
         Instant nextSecond = oldest.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-        Instant next = nextSecond.isAfter(newest) ? oldest.plus(resolution) : nextSecond;
+        Instant next = nextSecond.isAfter(page.newest()) ? oldest.plus(page.resolution()) : nextSecond;
         return requested != null && next.isAfter(requested) ? requested : next;
-    }
-
-    /** The coarsest of seconds, milliseconds, microseconds and nanoseconds in which all times are whole. */
-    private static Duration resolution(List<Instant> times) {
-        long nanos = 1_000_000_000;
-        for (Instant time : times) {
-            while (time.get(ChronoField.NANO_OF_SECOND) % nanos != 0) {
-                nanos /= 1000;
-            }
-        }
-        return Duration.ofNanos(nanos);
-    }
-
-    /** At the end: why the list may be incomplete, in words that follow the service's name. */
-    Optional<String> problem() {
-        if (!fault.isEmpty()) {
-            return Optional.of(
-                    "pages wrongly: it " + fault + ", so only " + listed + " of " + announced + " pins were listed");
-        }
-        if (listed < announced) {
-            return Optional.of("announced " + announced + " pins but listed " + listed + ": "
-                    + (suspicion.isEmpty() ? "it pages wrongly, or pins were removed meanwhile" : suspicion));
-        }
-        return Optional.empty();
     }
 }

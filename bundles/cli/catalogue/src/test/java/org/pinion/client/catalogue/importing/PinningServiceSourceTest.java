@@ -60,12 +60,13 @@ class PinningServiceSourceTest {
     private final List<SourcePin> pins = new ArrayList<>();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
+    private volatile HttpHandler otherwise = response(200, "{\"count\":0,\"results\":null}");
+
     PinningServiceSourceTest() throws IOException {
         server.createContext("/", exchange -> {
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                     + exchange.getRequestHeaders().getFirst("Authorization"));
-            Objects.requireNonNullElse(responses.poll(), response(200, "{\"count\":0,\"results\":null}"))
-                    .handle(exchange);
+            Objects.requireNonNullElse(responses.poll(), otherwise).handle(exchange);
         });
         server.start();
     }
@@ -112,11 +113,63 @@ class PinningServiceSourceTest {
                         Map.of("owner", "ada", "size", "3"),
                         List.of(Multiaddr.parse(NODE))));
         assertThat(SourcePin.fromRow(pins.get(0).toRow())).isEqualTo(pins.get(0));
-        assertThat(messages).containsExactly("malformed broken");
+        assertThat(messages).startsWith("malformed broken");
         String first = "GET /psa/pins?limit=1000&status=queued,pinning,pinned,failed";
         assertThat(requests)
-                .containsExactly(
-                        first + " Bearer " + TOKEN, first + "&before=2025-01-01T00%3A00%3A01Z Bearer " + TOKEN);
+                .startsWith(first + " Bearer " + TOKEN, first + "&before=2025-01-01T00%3A00%3A01Z Bearer " + TOKEN);
+    }
+
+    @Test
+    void aServiceThatCountsOnlyItsPageAndIgnoresTheCursorIsIncomplete() throws IOException {
+        otherwise = response(200, PAGE);
+
+        list(url());
+
+        assertThat(pins).hasSize(1);
+        assertThat(messages).last().asString().contains("listed 2 pins and may have more", "pin add --file");
+    }
+
+    @Test
+    void aServiceThatAppliesOnlyOneStatusIsAskedForEach() throws IOException {
+        HttpHandler empty = otherwise;
+        HttpHandler pinned = response(200, """
+                {"count": 1, "results": [
+                  {"requestid": "1", "status": "pinned", "created": "2025-01-01T00:00:00Z", "pin": {"cid": "bafkqaaa"}}]}
+                """);
+        otherwise = exchange ->
+                (exchange.getRequestURI().getQuery().endsWith("status=pinned") ? pinned : empty).handle(exchange);
+
+        list(url());
+
+        assertThat(pins).hasSize(1);
+        assertThat(messages).isEmpty();
+    }
+
+    @Test
+    void aMalformedTimeCostsNoPinButLeavesTheListUnconfirmed() throws IOException {
+        responses.add(response(200, PAGE.replace("2025-01-02T01:00:00+01:00", "yesterday")));
+
+        list(url());
+
+        assertThat(pins).hasSize(1);
+        assertThat(messages).hasSize(2).last().asString().contains("\"yesterday\" is not RFC 3339");
+    }
+
+    @Test
+    void oneFailingRequestIsNoOutageButSeveralInARowAre() throws IOException {
+        SourceAccess access = new SourceAccess(url(), TOKEN, "VARIABLE", Duration.ofSeconds(30), Map.of());
+        try (SourceRequests source = new SourceRequests(access, "", new Recorder())) {
+            responses.addAll(Collections.nCopies(4, response(504, "")));
+            assertThatThrownBy(() -> source.send("GET", "/large")).hasMessageContaining("504");
+            source.send("GET", "/small").close();
+
+            requests.clear();
+            otherwise = response(504, "");
+            for (int i = 0; i < 10; i++) {
+                assertThatThrownBy(() -> source.send("GET", "/small")).hasMessageContaining("504");
+            }
+            assertThat(requests).hasSize(12);
+        }
     }
 
     @Test

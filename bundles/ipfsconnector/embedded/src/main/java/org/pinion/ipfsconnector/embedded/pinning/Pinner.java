@@ -93,10 +93,12 @@ public final class Pinner {
     /**
      * Creates a pin, or repairs it if it is damaged.
      *
+     * @param isLocal whether an application asks for it, and not the cluster
      * @param result completes when the pin is durable; completing it earlier cancels the walk
      * @param sizes records the size of the pin; null if no bundle does
      */
-    public void pin(Pin pin, CompletableFuture<Void> result, Guards guards, @Nullable SizeRecorder sizes) {
+    public void pin(
+            Pin pin, boolean isLocal, CompletableFuture<Void> result, Guards guards, @Nullable SizeRecorder sizes) {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
         boolean isNew = !pins.status(cid, depth).isPinned(depth);
@@ -111,6 +113,9 @@ public final class Pinner {
             }
         } catch (InterruptedException stopped) {
             throw stopped(cid, stopped);
+        }
+        if (isLocal && !result.isDone()) {
+            pins.markLocal(cid, depth);
         }
         Runnable synced = pins.beforeSync(cid);
         CompletableFuture<Void> durable = new CompletableFuture<>();

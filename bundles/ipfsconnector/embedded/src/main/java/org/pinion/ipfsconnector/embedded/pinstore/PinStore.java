@@ -14,6 +14,7 @@
 package org.pinion.ipfsconnector.embedded.pinstore;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
@@ -24,6 +25,7 @@ import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -51,6 +53,8 @@ public final class PinStore {
     /** Pins that are written but not yet durable, each with a token of its write. */
     private final Map<Cid, Object> unsynced = new ConcurrentHashMap<>();
 
+    private volatile boolean mayHaveLocalPins;
+
     public PinStore(Datastore datastore) {
         this(datastore, () -> {});
     }
@@ -62,6 +66,7 @@ public final class PinStore {
         for (int i = 0; i < STRIPES; i++) {
             stripes[i] = new ReentrantLock();
         }
+        mayHaveLocalPins = !localRoots().take(1).isEmpty();
     }
 
     /** Returns the depth of a pin ({@link #ALL}, or 0 for the root only), or null if the CID is not pinned. */
@@ -72,8 +77,12 @@ public final class PinStore {
 
     /** A corrupt row counts as no pin, so that pinning again replaces it. */
     private byte @Nullable [] row(Cid cid) {
+        return read(NodeRows.pin(cid));
+    }
+
+    private byte @Nullable [] read(byte[] key) {
         try {
-            return datastore.get(Space.NODE, NodeRows.pin(cid));
+            return datastore.get(Space.NODE, key);
         } catch (CorruptDataException corrupt) {
             return null;
         }
@@ -137,6 +146,12 @@ public final class PinStore {
                 return false;
             }
             byte[] replaced = row(cid);
+            if (replaced != null && depth >= 0 && Objects.equals(localDepth(cid), ALL)) {
+                throw new ClusterException(
+                        ErrorCode.FORBIDDEN,
+                        cid
+                                + " is pinned recursively through the Kubo RPC API; pin it recursively in the cluster, or remove that pin");
+            }
             byte[] value = NodeRows.pinned(Math.max(depth, ALL), replaced == null ? "" : NodeRows.name(replaced));
             Object earlier = unsynced.put(cid, new Object());
             try {
@@ -179,20 +194,71 @@ public final class PinStore {
         }
     }
 
-    /** Removes a pin; does nothing if there is none. */
+    /** Removes a pin, or reduces it to its local pin; does nothing if there is none. */
     public void remove(Cid cid) {
         Lock stripe = stripe(cid);
         stripe.lock();
         try {
+            Integer local = localDepth(cid);
+            if (local != null) {
+                if (local == 0) {
+                    put(cid, 0, () -> false);
+                    awaitDurable(cid);
+                }
+                return;
+            }
             byte[] key = NodeRows.pin(cid);
             if (mayExist(key)) {
-                datastore.write(new WriteBatch().delete(Space.NODE, key), Durability.SYNC);
+                WriteBatch batch = new WriteBatch().delete(Space.NODE, key);
+                if (mayHaveLocalPins && mayExist(NodeRows.localPin(cid))) {
+                    batch.delete(Space.NODE, NodeRows.localPin(cid));
+                }
+                datastore.write(batch, Durability.SYNC);
                 onRelease.run();
             }
             unsynced.remove(cid);
         } finally {
             stripe.unlock();
         }
+    }
+
+    /** Records that an application has made a pin, and fails if it was removed meanwhile. The row becomes durable with the datastore's next sync. */
+    public void markLocal(Cid cid, int depth) {
+        locked(cid, () -> {
+            if (row(cid) == null) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE, cid + " was unpinned while it was being pinned; try again");
+            }
+            mayHaveLocalPins = true;
+            datastore.write(
+                    new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.localPin(cid), NodeRows.pinned(depth, "")),
+                    Durability.LATER);
+        });
+    }
+
+    /** Undoes {@link #markLocal}. */
+    public void unmarkLocal(Cid cid) {
+        datastore.write(new WriteBatch().delete(Space.NODE, NodeRows.localPin(cid)), Durability.SYNC);
+    }
+
+    /** The depth that an application has asked for, as far as it is pinned; null if the CID has no local pin. */
+    public @Nullable Integer localDepth(Cid cid) {
+        byte[] mark = mayHaveLocalPins ? read(NodeRows.localPin(cid)) : null;
+        if (mark == null) {
+            return null;
+        }
+        Integer pinned = depth(cid);
+        return pinned == null || pinned == 0 ? pinned : Integer.valueOf(NodeRows.depth(mark));
+    }
+
+    /** The CIDs that are marked as local. An earlier release leaves the mark when it removes a pin. */
+    public Cursor<Cid> localRoots() {
+        return ReadableRows.of(datastore, NodeRows.from(NodeRows.LOCAL_PIN), row -> NodeRows.cidOfPin(row.key()));
+    }
+
+    /** False if there is certainly no local pin. Never blocks. */
+    public boolean mayHaveLocalPins() {
+        return mayHaveLocalPins;
     }
 
     private boolean mayExist(byte[] key) {

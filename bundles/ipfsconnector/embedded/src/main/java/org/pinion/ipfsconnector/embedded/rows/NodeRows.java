@@ -30,6 +30,7 @@ import org.pinion.ipld.multiformats.Varint;
  *                    [CRC-32C]                  4 optional bytes, which earlier releases ignore
  * w &lt;multihash&gt;    = as b                       a stored block that is not synced yet
  * p &lt;CID&gt;          = depth name                 a pin: 4 bytes, -1 = everything; its name in UTF-8
+ * l &lt;CID&gt;          = depth                      an application has made that pin
  * s                = bytes blocks               8 bytes each, of all blocks
  * k &lt;id&gt; &lt;CIDv1&gt;   =                            a block in the hold with that 8-byte id
  * a &lt;multihash&gt;    = 8 bytes                    held until the pin of that add, or a later one, arrives
@@ -46,6 +47,7 @@ public final class NodeRows {
     public static final byte BLOCK = 'b';
     public static final byte UNSYNCED = 'w';
     public static final byte PIN = 'p';
+    public static final byte LOCAL_PIN = 'l';
     public static final byte KEPT = 'k';
     public static final byte AWAITED = 'a';
     public static final byte MARK = 'm';
@@ -113,6 +115,10 @@ public final class NodeRows {
 
     public static byte[] pin(Cid cid) {
         return cidKey(PIN, cid);
+    }
+
+    public static byte[] localPin(Cid cid) {
+        return cidKey(LOCAL_PIN, cid);
     }
 
     public static byte[] damagedPin(Cid cid) {

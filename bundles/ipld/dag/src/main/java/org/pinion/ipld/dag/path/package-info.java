@@ -13,7 +13,7 @@
  */
 /** The syntax of IPFS paths. {@code unixfs.PathResolver} follows them through blocks. */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.ipld.dag.path;
 

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.pinion.common.ResolvConf;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
@@ -40,7 +41,7 @@ public final class Resolver implements AutoCloseable {
     private final DnsAddresses dnsAddresses;
 
     public Resolver(ThreadFactory factory) {
-        this(factory, TxtRecords.ofSystem());
+        this(factory, TxtRecords.at(ResolvConf.SYSTEM));
     }
 
     Resolver(ThreadFactory factory, TxtRecords records) {

@@ -14,15 +14,18 @@
 package org.pinion.libp2p.host.swarm;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.naming.Context;
 import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
+import org.pinion.common.ResolvConf;
 
 /** Looks up TXT records of the DNS; blocks. */
 interface TxtRecords {
@@ -32,14 +35,14 @@ interface TxtRecords {
     /** Records taken of one name. */
     int MAX_RECORDS = 128;
 
-    /** The name servers of the system. */
-    static TxtRecords ofSystem() {
-        return at("dns:");
+    /** Asks the servers that a file names at the time of each lookup. */
+    static TxtRecords at(ResolvConf conf) {
+        return name -> lookUp(conf.servers().stream().map(TxtRecords::url).collect(Collectors.joining(" ")), name);
     }
 
-    /** Name servers by URL; {@code dns:} means those of the system. */
-    static TxtRecords at(String url) {
-        return name -> lookUp(url, name);
+    private static String url(InetSocketAddress server) {
+        String ip = server.getAddress().getHostAddress();
+        return "dns://" + (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + server.getPort();
     }
 
     /**

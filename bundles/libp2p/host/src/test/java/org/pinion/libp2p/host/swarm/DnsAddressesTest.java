@@ -23,6 +23,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.common.ResolvConf;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -126,15 +130,19 @@ class DnsAddressesTest {
         assertThat(DnsAddresses.isDnsAddress(address("/ip4/1.2.3.4/tcp/5"))).isFalse();
         assertThat(DnsAddresses.isDnsAddress(address("/dnsaddr/a.example/p2p/" + OTHER + "/p2p-circuit")))
                 .isFalse();
-        assertThatThrownBy(() -> TxtRecords.ofSystem().of("a b")).hasMessage("not a name of the DNS: a b");
     }
 
     @Test
-    void textsComeFromANameServer() throws Exception {
+    void textsComeFromTheServerThatResolvConfNamesNow(@TempDir Path folder) throws Exception {
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            Path file = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.2");
+            TxtRecords records = TxtRecords.at(new ResolvConf(file, server.getLocalPort()));
             CompletableFuture<Void> served = CompletableFuture.runAsync(() -> answerOnce(server));
-            List<String> texts =
-                    TxtRecords.at("dns://127.0.0.1:" + server.getLocalPort()).of("_dnsaddr.a.example");
+            assertThatThrownBy(() -> records.of("a b")).hasMessage("not a name of the DNS: a b");
+            assertThatThrownBy(() -> records.of("_dnsaddr.a.example")).isInstanceOf(IOException.class);
+
+            Files.writeString(file, "nameserver 127.0.0.1\nnameserver ::1%1");
+            List<String> texts = records.of("_dnsaddr.a.example");
 
             served.get(20, TimeUnit.SECONDS);
             assertThat(texts).containsExactlyInAnyOrder("dnsaddr=/ip4/1.2.3.4/tcp/5", "dnsaddr=/ip4/1.2.3.4/tcp/6");

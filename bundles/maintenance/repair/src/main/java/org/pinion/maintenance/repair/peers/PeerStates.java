@@ -44,7 +44,7 @@ public final class PeerStates {
                     "peer-states", RowCodec.text(Departure::encode, PeerStates::decode))
             .skipUnreadable();
 
-    private static final Table<String> NOTES = Table.of("repair", RowCodec.text(text -> text, (key, text) -> text));
+    private static final Table<String> NOTES = Table.of("repair", RowCodec.TEXT);
 
     private static final String PAUSED = "paused";
     private static final String DRAIN = "drain/";

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.pinion.ipld.dag.ipns.IpnsNames;
+import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
@@ -115,7 +116,9 @@ public final class FollowEndpoints implements EndpointProvider {
 
     /** One spelling for each name, so that it is followed only once. */
     private static String canonical(String text) {
-        String name = text.replaceFirst("^(/ipns/|ipns://)", "").replaceFirst("\\.?/?$", "");
+        String name = (text.contains("://") ? ContentReferences.parse(text).toString() : text)
+                .replaceFirst("^/ipns/", "")
+                .replaceFirst("\\.?/?$", "");
         Optional<PeerId> key = IpnsNames.parse(name);
         if (key.isPresent()) {
             return PREFIX + IpnsNames.text(key.get());

@@ -27,6 +27,7 @@ import org.pinion.json.model.names.Follow;
 import org.pinion.json.model.names.Name;
 import org.pinion.json.model.names.NameVersion;
 import org.pinion.names.publisher.store.NameKey;
+import org.pinion.names.publisher.store.NameOptions;
 import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionPolicy;
@@ -56,6 +57,7 @@ final class NameDocuments {
         if (live != null) {
             state = record.filter(signed -> signed.isExpired(now)).isPresent() ? "expired" : "live";
         }
+        NameOptions options = history.options();
         return new Name(
                 history.name(),
                 live == null ? null : live.cid(),
@@ -68,7 +70,12 @@ final class NameDocuments {
                 history.keys().stream().skip(1).map(NameKey::path).toList(),
                 live == null ? null : live.sequence(),
                 live == null ? null : GoDuration.format(live.policy().ttl()),
-                record.map(signed -> seconds(signed.validUntil())).orElse(null));
+                record.map(signed -> seconds(signed.validUntil())).orElse(null),
+                live == null ? null : history.details(live).label(),
+                options.site().cleanUrls(),
+                options.site().notFoundPage(),
+                options.hidden().all(),
+                options.hidden().included());
     }
 
     static Follow follow(VersionHistory history, Instant now) {
@@ -105,11 +112,20 @@ final class NameDocuments {
                     seconds(version.time()),
                     version.author(),
                     version.sequence(),
-                    version.origin() == version.sequence() ? null : "restores " + version.origin()));
+                    version.origin() == version.sequence() ? null : "restores " + label(history, version.origin()),
+                    history.details(version).label()));
             isLive = false;
         }
         attempts.forEach(attempt -> rows.add(attempt(attempt, now)));
         return rows;
+    }
+
+    private static String label(VersionHistory history, long sequence) {
+        return history.versions().stream()
+                .filter(version -> version.sequence() == sequence)
+                .findFirst()
+                .map(version -> history.details(version).label())
+                .orElse("an earlier version");
     }
 
     private static NameVersion attempt(PublishAttempt attempt, Instant now) {
@@ -121,7 +137,8 @@ final class NameDocuments {
                 seconds(attempt.started()),
                 attempt.author(),
                 null,
-                isRunning ? null : failure);
+                isRunning ? null : failure,
+                null);
     }
 
     private static Instant seconds(Instant time) {

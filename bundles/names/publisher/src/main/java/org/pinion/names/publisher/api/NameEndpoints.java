@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Document;
@@ -28,14 +30,17 @@ import org.pinion.json.document.Documents;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.names.Name;
 import org.pinion.json.model.names.PublishProgress;
+import org.pinion.names.publisher.checking.ContentCheck;
 import org.pinion.names.publisher.pins.ReplicationCheck;
 import org.pinion.names.publisher.pins.VersionPins;
 import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.publishing.Publication;
 import org.pinion.names.publisher.publishing.VersionQuota;
+import org.pinion.names.publisher.store.NameOptions;
 import org.pinion.names.publisher.store.NameVersion;
 import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.names.publisher.store.SourceSequences;
+import org.pinion.names.publisher.store.VersionDetails;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
@@ -51,6 +56,8 @@ import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.names.ContentResolver;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /** Lists, publishes, rolls back and removes the names of the cluster. */
@@ -71,6 +78,8 @@ public final class NameEndpoints implements EndpointProvider {
     private final VersionPins pins;
     private final ReplicationCheck replication;
     private final VersionQuota quota;
+    private final ContentCheck content;
+    private final Part<ContentResolver> resolver;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_PUBLISHES);
 
@@ -83,6 +92,8 @@ public final class NameEndpoints implements EndpointProvider {
         this.executors = executors;
         replication = new ReplicationCheck(parts);
         quota = new VersionQuota(parts);
+        content = new ContentCheck(parts, executors);
+        resolver = parts.of(ContentResolver.class);
     }
 
     @Override
@@ -103,7 +114,8 @@ public final class NameEndpoints implements EndpointProvider {
                                 .column("STATE", "state")
                                 .column("PATH", "path")
                                 .column("CID", "cid")
-                                .column("UPDATED", "updated"))
+                                .column("UPDATED", "updated")
+                                .column("VERSION", "version"))
                         .json(this::list),
                 scoped(Endpoint.get("NameGet", "/names/{name}", "Shows a name"), Permission.READ)
                         .parameters(NameRequests.NAME)
@@ -122,7 +134,7 @@ public final class NameEndpoints implements EndpointProvider {
                                 .column("TIME", "time")
                                 .column("STATE", "state")
                                 .column("CID", "cid")
-                                .column("SEQUENCE", "sequence")
+                                .column("VERSION", "version")
                                 .column("BY", "author")
                                 .column("NOTE", "message"))
                         .json(this::history));
@@ -138,15 +150,17 @@ public final class NameEndpoints implements EndpointProvider {
                                 Permission.ADD)
                         .parameters(
                                 NameRequests.NAME,
-                                Parameter.query("cid", ApiSchema.STRING, "The content")
+                                Parameter.query("cid", ApiSchema.CID, "The content")
                                         .asRequired())
                         .parameters(NameRequests.POLICY)
+                        .parameters(NameRequests.OPTIONS)
                         .parameters(
+                                Parameter.query("no-check", ApiSchema.BOOLEAN, "Switch without checking the site"),
                                 Parameter.query(
                                         "ttl", ApiSchema.STRING, "How long resolvers may cache the name, such as 1m"),
                                 Parameter.query(
                                         "holder",
-                                        ApiSchema.arrayOf(ApiSchema.STRING),
+                                        ApiSchema.arrayOf(ApiSchema.PEER),
                                         "A peer that has the blocks already"),
                                 WAIT)
                         .response(Documents.lines(PublishProgress.class))
@@ -159,7 +173,10 @@ public final class NameEndpoints implements EndpointProvider {
                                 Permission.ADD)
                         .parameters(
                                 NameRequests.NAME,
-                                Parameter.query("cid", ApiSchema.STRING, "The version; by default the previous one"),
+                                Parameter.query(
+                                        "cid",
+                                        ApiSchema.REFERENCE,
+                                        "The version, such as v2, or its content; by default the previous one"),
                                 WAIT)
                         .response(Documents.lines(PublishProgress.class))
                         .json(this::rollBack),
@@ -183,7 +200,7 @@ public final class NameEndpoints implements EndpointProvider {
         return requests.store().all().stream()
                 .filter(history -> !history.isFollow()
                         && NameDocuments.exists(history, now())
-                        && NameRequests.mayRead(call, history.name()))
+                        && call.exchange().caller().seesName(history.name()))
                 .map(history -> NameDocuments.name(history, now()))
                 .toList();
     }
@@ -209,7 +226,11 @@ public final class NameEndpoints implements EndpointProvider {
         VersionHistory history = requests.writable(call);
         PublishAttempt attempt = attempt(call, history, cid(call), requests.policy(call, history, call.text("ttl")));
         List<PeerId> holders = call.texts("holder").stream().map(PeerId::parse).toList();
-        return start(call, new Publication.Request(history.name(), attempt, OptionalLong.empty(), holders));
+        NameOptions options = NameRequests.options(call, history.options());
+        return start(
+                call,
+                new Publication.Request(
+                        history.name(), attempt, OptionalLong.empty(), holders, options, !call.flag("no-check")));
     }
 
     private Cursor<PublishProgress> rollBack(EndpointCall call) {
@@ -217,7 +238,7 @@ public final class NameEndpoints implements EndpointProvider {
         String name = history.name();
         NameVersion live = history.live().orElseThrow(() -> NamePublisher.unknown(name));
         boolean isChosen = !call.text("cid").isEmpty();
-        NameVersion target = (isChosen ? withCid(history.versions(), cid(call)) : history.previous())
+        NameVersion target = (isChosen ? chosen(call, history) : history.previous())
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
                         name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
@@ -225,12 +246,42 @@ public final class NameEndpoints implements EndpointProvider {
         if (!history.kept().contains(target.cid()) && !pins.isPinned(target.cid())) {
             throw new HttpStatusException(
                     409,
-                    "the version " + target.cid() + " is no longer pinned, because " + name + " keeps "
+                    "the version " + history.details(target).label() + " is no longer pinned, because " + name
+                            + " keeps "
                             + live.policy().keep() + "; if the trash or another node has it, run \"publish "
                             + target.cid() + " --name " + name + "\"");
         }
         PublishAttempt attempt = attempt(call, history, target.cid(), live.policy());
-        return start(call, new Publication.Request(name, attempt, OptionalLong.of(target.origin()), List.of()));
+        return start(
+                call,
+                new Publication.Request(
+                        name,
+                        attempt,
+                        OptionalLong.of(target.origin()),
+                        List.of(),
+                        history.options(),
+                        /* inspects= */ false));
+    }
+
+    private Optional<NameVersion> chosen(EndpointCall call, VersionHistory history) {
+        String label = call.text("cid");
+        if (!label.matches("v[0-9]+")) {
+            Cid cid = ContentReferences.parseExplicit(label)
+                    .flatMap(IpfsPath::bareCid)
+                    .orElseGet(() -> resolver.get().cid(label, call.exchange().caller()));
+            return withCid(history.versions(), cid);
+        }
+        List<NameVersion> found = history.versions().stream()
+                .filter(version -> history.details(version).label().equals(label))
+                .toList();
+        List<Cid> candidates = found.stream().map(NameVersion::cid).distinct().toList();
+        if (candidates.size() > 1) {
+            throw new HttpStatusException(
+                    409,
+                    "several peers published " + label + " of " + history.name()
+                            + " concurrently; give one of the CIDs " + candidates);
+        }
+        return found.stream().findFirst();
     }
 
     private static Optional<NameVersion> withCid(List<NameVersion> versions, Cid cid) {
@@ -268,7 +319,7 @@ public final class NameEndpoints implements EndpointProvider {
         }
         Publication publication;
         try {
-            publication = new Publication(publisher, pins, replication, quota, executors, request);
+            publication = new Publication(publisher, pins, replication, quota, content, executors, request);
         } catch (RuntimeException e) {
             slots.release();
             throw e;
@@ -298,19 +349,26 @@ public final class NameEndpoints implements EndpointProvider {
         String name = request.name();
         NameVersion version = progress.switched().orElse(null);
         ReplicationCheck.Copies copies = progress.copies();
-        String hint = version == null ? "" : publisher.keyAdvice(name);
+        String hint = version == null ? "" : (progress.warning() + " " + publisher.keyAdvice(name)).strip();
+        String label = progress.switched()
+                .map(NameVersion::details)
+                .map(VersionDetails::label)
+                .orElse(null);
         return new PublishProgress(
                 name,
                 request.attempt().cid(),
                 version != null,
                 copies.complete(),
                 copies.required(),
-                version == null ? copies.toString() : name + " points to " + version.path() + ", which has " + copies,
+                version == null
+                        ? copies.toString()
+                        : name + " points to " + version.path() + " (" + label + "), which has " + copies,
                 version == null
                         ? null
                         : requests.store().get(name).keys().get(0).path(),
                 version == null ? null : version.sequence(),
-                hint.isEmpty() ? null : hint);
+                hint.isEmpty() ? null : hint,
+                label);
     }
 
     private CommandResult remove(EndpointCall call) {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.names.publisher.settings.NameSettings;
+import org.pinion.names.publisher.store.NameOptions;
 import org.pinion.names.publisher.store.NameStore;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionPolicy;
@@ -32,6 +33,7 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.names.SiteOptions;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -51,6 +53,15 @@ public final class NameRequests {
                     factor(),
                     "The copies that a version needs before it goes live; -1 means every live peer"),
             Parameter.query("replication-max", factor(), "The most copies of a version; -1 means every peer"));
+
+    static final List<Parameter> OPTIONS = List.of(
+            Parameter.query("clean-urls", ApiSchema.BOOLEAN, "Serve about.html at /about; on for a new name"),
+            Parameter.query("not-found-page", ApiSchema.BOOLEAN, "Serve 404.html for missing paths; on for a new name"),
+            Parameter.query("hidden", ApiSchema.BOOLEAN, "Remember that clients upload hidden files"),
+            Parameter.query(
+                    "include",
+                    ApiSchema.arrayOf(ApiSchema.STRING),
+                    "A hidden name that is published, such as .env; none clears the list"));
 
     /** A name is a DNS label, so that it can be part of a host name. */
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -82,7 +93,7 @@ public final class NameRequests {
 
     /** The name in the path, which the caller may read. */
     VersionHistory readable(EndpointCall call) {
-        return named(call, mayRead(call, call.text("name")));
+        return named(call, call.exchange().caller().seesName(call.text("name")));
     }
 
     /** The name in the path, which the caller may change. */
@@ -116,12 +127,6 @@ public final class NameRequests {
                             + name);
         }
         return store().get(name);
-    }
-
-    static boolean mayRead(EndpointCall call, String name) {
-        Caller caller = call.exchange().caller();
-        String own = caller.attributes().get(Caller.PUBLISH_NAME);
-        return !isLimited(caller) || (own == null ? caller.seesAllPins() : own.equals(name));
     }
 
     private static boolean isLimited(Caller caller) {
@@ -167,6 +172,19 @@ public final class NameRequests {
             checkNotWeaker(policy, current, history.name());
         }
         return policy;
+    }
+
+    /** The options of a request. Those that it leaves out stay as they are. */
+    static NameOptions options(EndpointCall call, NameOptions current) {
+        return new NameOptions(
+                new SiteOptions(
+                        flagOr(call, "clean-urls", current.site().cleanUrls()),
+                        flagOr(call, "not-found-page", current.site().notFoundPage())),
+                current.hidden().changed(call.text("hidden"), call.texts("include")));
+    }
+
+    private static boolean flagOr(EndpointCall call, String parameter, boolean current) {
+        return call.text(parameter).isEmpty() ? current : call.flag(parameter);
     }
 
     /** A role that cannot unpin must not remove the versions of others by keeping fewer versions or copies. */

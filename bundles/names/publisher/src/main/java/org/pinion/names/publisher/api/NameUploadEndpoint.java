@@ -38,6 +38,7 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.Exchange;
@@ -83,6 +84,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
                 .callerScoped()
                 .parameters(NameRequests.NAME)
                 .parameters(NameRequests.POLICY)
+                .parameters(Parameter.query("car", ApiSchema.BOOLEAN, "Import the file as a CAR archive"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
                 .json(this::upload));
@@ -106,7 +108,8 @@ public final class NameUploadEndpoint implements EndpointProvider {
         AtomicReference<List<PeerId>> holders = new AtomicReference<>(List.of());
         try {
             files.begin();
-            Cid root = limited.add(files, params(policy, isUpdate), line -> holders.set(line.allocations()));
+            Cid root = limited.add(
+                    files, params(policy, isUpdate, call.flag("car")), line -> holders.set(line.allocations()));
             exchange.auditTarget(history.name() + " " + root);
             return List.of(
                     new NameUpload(history.name(), root, isUpdate ? List.of() : Objects.requireNonNull(holders.get())));
@@ -118,13 +121,13 @@ public final class NameUploadEndpoint implements EndpointProvider {
     }
 
     /** A first version is pushed to its holders. An update stays on this peer, and the holders fetch only the blocks that they lack. */
-    private static AddParams params(VersionPolicy policy, boolean isUpdate) {
+    private static AddParams params(VersionPolicy policy, boolean isUpdate, boolean isCar) {
         AddParams usual = AddParams.DEFAULT;
         return new AddParams(
                 PinOptions.builder()
                         .replication(policy.replicationMin(), policy.replicationMax())
                         .build(),
-                usual.format(),
+                isCar ? "car" : usual.format(),
                 usual.layout(),
                 usual.chunker(),
                 /* rawLeaves= */ true,

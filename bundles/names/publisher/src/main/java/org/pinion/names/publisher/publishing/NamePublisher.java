@@ -27,9 +27,11 @@ import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
 import org.pinion.names.publisher.store.NameHead;
 import org.pinion.names.publisher.store.NameKey;
+import org.pinion.names.publisher.store.NameOptions;
 import org.pinion.names.publisher.store.NameStore;
 import org.pinion.names.publisher.store.NameVersion;
 import org.pinion.names.publisher.store.PublishAttempt;
+import org.pinion.names.publisher.store.VersionDetails;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -114,11 +116,11 @@ public final class NamePublisher {
      *
      * @param origin the origin of the version that a rollback restores; empty otherwise
      */
-    NameVersion switchTo(String name, PublishAttempt attempt, OptionalLong origin) {
+    NameVersion switchTo(String name, PublishAttempt attempt, OptionalLong origin, NameOptions options) {
         lock.run(NAMES, () -> generateKeyIfMissing(name));
         // Every version must outlive this peer, also if a member has only just joined.
         peers.survey();
-        NameVersion version = lock.call(NAMES, () -> append(name, attempt, origin));
+        NameVersion version = lock.call(NAMES, () -> append(name, attempt, origin, options));
         announce(
                 "name.switched",
                 name,
@@ -134,11 +136,13 @@ public final class NamePublisher {
         store.put(name, new NameKey(PeerId.of(key), clock.instant(), false, 0, secrets.seal(key)));
     }
 
-    private NameVersion append(String name, PublishAttempt attempt, OptionalLong origin) {
+    private NameVersion append(String name, PublishAttempt attempt, OptionalLong origin, NameOptions options) {
         VersionHistory history = store.get(name);
         long sequence = history.nextSequence(clock.instant(), self);
-        NameVersion version =
-                signer.signAll(history, attempt.succeeded(sequence, origin.orElse(sequence), clock.instant()));
+        NameVersion version = signer.signAll(
+                history,
+                attempt.succeeded(sequence, origin.orElse(sequence), clock.instant())
+                        .withDetails(new VersionDetails(history.nextNumber(), options)));
         store.put(name, version);
         return version;
     }
@@ -154,7 +158,7 @@ public final class NamePublisher {
             PublishAttempt again = PublishAttempt.start(
                             executors.random(), live.cid(), now, now, live.author(), live.policy(), live.source())
                     .ownedBy(live.owner());
-            append(name, again, OptionalLong.of(live.origin()));
+            append(name, again, OptionalLong.of(live.origin()), store.get(name).options());
         });
     }
 

@@ -21,8 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.publisher.checking.ContentCheck;
 import org.pinion.names.publisher.pins.ReplicationCheck;
 import org.pinion.names.publisher.pins.VersionPins;
+import org.pinion.names.publisher.store.NameOptions;
 import org.pinion.names.publisher.store.NameVersion;
 import org.pinion.names.publisher.store.PublishAttempt;
 import org.pinion.spi.ClusterException;
@@ -44,6 +46,7 @@ public final class Publication implements Cursor<Publication.Progress> {
     private final VersionPins pins;
     private final ReplicationCheck replication;
     private final QuotaCheck quota;
+    private final ContentCheck content;
     private final Executors executors;
     private final Request request;
     private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
@@ -52,21 +55,31 @@ public final class Publication implements Cursor<Publication.Progress> {
     private boolean reported;
     private boolean ready;
     private boolean ended;
+    private boolean inspected;
+    private String warning = "";
 
     /**
      * What is published.
      *
      * @param origin the origin of the version that a rollback restores; empty otherwise
      * @param holders peers that have the content already
+     * @param inspects whether faults of the site prevent the switch
      */
-    public record Request(String name, PublishAttempt attempt, OptionalLong origin, List<PeerId> holders) {}
+    public record Request(
+            String name,
+            PublishAttempt attempt,
+            OptionalLong origin,
+            List<PeerId> holders,
+            NameOptions options,
+            boolean inspects) {}
 
     /**
      * One report.
      *
      * @param switched the new version in the last report; empty before it
+     * @param warning about the content; empty if there is none
      */
-    public record Progress(ReplicationCheck.Copies copies, Optional<NameVersion> switched) {}
+    public record Progress(ReplicationCheck.Copies copies, Optional<NameVersion> switched, String warning) {}
 
     /** Claims the content; the caller must close the cursor. */
     public Publication(
@@ -74,6 +87,7 @@ public final class Publication implements Cursor<Publication.Progress> {
             VersionPins pins,
             ReplicationCheck replication,
             VersionQuota quota,
+            ContentCheck content,
             Executors executors,
             Request request) {
         this.publisher = publisher;
@@ -81,6 +95,8 @@ public final class Publication implements Cursor<Publication.Progress> {
         this.replication = replication;
         this.executors = executors;
         this.request = request;
+        this.content = content;
+        content.requireNotBlocked(request.name, request.attempt.cid());
         this.quota = new QuotaCheck(quota, publisher, executors, request.name, request.attempt);
         publisher.begin(request.name, request.attempt);
         startedNanos = executors.nanoTime();
@@ -104,13 +120,13 @@ public final class Publication implements Cursor<Publication.Progress> {
             throw new ClusterException(e.code(), request.name + " was not changed: " + e.getMessage(), e);
         }
         if (!ready) {
-            return new Progress(copies, Optional.empty());
+            return new Progress(copies, Optional.empty(), warning);
         }
         // A write that times out may still take effect, so the lease has to keep the pin until it expires.
         ended = true;
-        NameVersion version = publisher.switchTo(request.name, quota.attempt(), request.origin);
+        NameVersion version = publisher.switchTo(request.name, quota.attempt(), request.origin, request.options);
         pins.switched(request.name, version);
-        return new Progress(copies, Optional.of(version));
+        return new Progress(copies, Optional.of(version), warning);
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */
@@ -123,6 +139,11 @@ public final class Publication implements Cursor<Publication.Progress> {
             }
             ReplicationCheck.Copies copies =
                     replication.of(pins.ensure(publisher.history(request.name), attempt, request.holders));
+            if (copies.areEnough() && request.inspects && !inspected) {
+                warning = content.inspect(attempt.cid(), request.options, cancelled::isDone);
+                inspected = true;
+            }
+            content.requireNotBlocked(request.name, attempt.cid());
             ready = quota.allowsSwitch(copies.areEnough());
             checkedNanos = executors.nanoTime();
             reported = true;

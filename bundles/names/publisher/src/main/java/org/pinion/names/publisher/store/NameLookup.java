@@ -25,16 +25,20 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
+import org.pinion.spi.names.SiteOptions;
 import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.owner.PinOwner;
 
 /** Answers other bundles from memory: what a name points to, which pins the names need, and whose they are. Thread-safe; never blocks. */
 public final class NameLookup implements ClusterNames, LocalNames, PinClaims, VersionOwners {
 
-    private volatile Tables tables = new Tables(Map.of(), Map.of(), new VersionIndex(List.of()), Map.of());
+    private volatile Tables tables =
+            new Tables(Map.of(), Map.of(), Map.of(), Map.of(), new VersionIndex(List.of()), Map.of());
 
     private record Tables(
             Map<String, Target> targets,
+            Map<String, SiteOptions> optionsByName,
+            Map<PeerId, SiteOptions> optionsByKey,
             Map<PeerId, IpnsRecord> records,
             VersionIndex versions,
             Map<String, List<Cid>> owned) {}
@@ -44,9 +48,20 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims, Ve
 
     /** Replaces what it knows. */
     public void update(Collection<VersionHistory> histories) {
-        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new VersionIndex(histories), owned(histories));
+        Tables next = new Tables(
+                new HashMap<>(),
+                new HashMap<>(),
+                new HashMap<>(),
+                new HashMap<>(),
+                new VersionIndex(histories),
+                owned(histories));
         for (VersionHistory history : histories) {
             next.records.putAll(history.records());
+            if (!history.isFollow() && history.live().isPresent()) {
+                SiteOptions options = history.options().site();
+                next.optionsByName.put(history.name(), options);
+                history.keys().forEach(key -> next.optionsByKey.put(key.ipnsName(), options));
+            }
             if (!history.keys().isEmpty()) {
                 String ipnsName = history.keys().get(0).text();
                 history.live()
@@ -74,6 +89,16 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims, Ve
     @Override
     public Optional<Target> find(String name) {
         return Optional.ofNullable(tables.targets.get(name));
+    }
+
+    @Override
+    public SiteOptions siteOptions(String name) {
+        return tables.optionsByName.getOrDefault(name, SiteOptions.OFF);
+    }
+
+    @Override
+    public Optional<SiteOptions> siteOptions(PeerId key) {
+        return Optional.ofNullable(tables.optionsByKey.get(key));
     }
 
     @Override

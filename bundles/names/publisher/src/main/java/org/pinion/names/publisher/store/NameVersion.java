@@ -16,6 +16,7 @@ package org.pinion.names.publisher.store;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -28,6 +29,7 @@ import org.pinion.ipld.multiformats.Cid;
  * @param owner the user against whose quota it counts; empty for none
  * @param reservedBytes what its attempt had reserved of that quota; 0 if it needed no reservation
  * @param records the signed IPNS records by IPNS name; empty for a follow
+ * @param details null for a follow, and if an earlier release published it; see {@link VersionHistory#details}
  */
 public record NameVersion(
         String id,
@@ -40,8 +42,11 @@ public record NameVersion(
         long reservedBytes,
         VersionPolicy policy,
         SourceSequences source,
-        Map<String, byte[]> records)
+        Map<String, byte[]> records,
+        @Nullable VersionDetails details)
         implements NameRow {
+    /** The details are stored among the records: an earlier release that renews a version keeps those, and drops unknown fields. */
+    private static final String DETAILS = "details";
 
     /** Copies the map. */
     public NameVersion {
@@ -57,20 +62,31 @@ public record NameVersion(
     public NameVersion withRecords(Map<String, byte[]> signed) {
         Map<String, byte[]> all = new HashMap<>(records);
         all.putAll(signed);
-        return new NameVersion(id, cid, sequence, origin, time, author, owner, reservedBytes, policy, source, all);
+        return new NameVersion(
+                id, cid, sequence, origin, time, author, owner, reservedBytes, policy, source, all, details);
     }
 
     /** This version as later records of the followed name confirm it. */
     public NameVersion withSource(SourceSequences later) {
-        return new NameVersion(id, cid, sequence, origin, time, author, owner, reservedBytes, policy, later, records);
+        return new NameVersion(
+                id, cid, sequence, origin, time, author, owner, reservedBytes, policy, later, records, details);
     }
 
     /** This version under the changed policy of its follow. */
     public NameVersion withPolicy(VersionPolicy changed) {
-        return new NameVersion(id, cid, sequence, origin, time, author, owner, reservedBytes, changed, source, records);
+        return new NameVersion(
+                id, cid, sequence, origin, time, author, owner, reservedBytes, changed, source, records, details);
+    }
+
+    /** This version with its number and options. */
+    public NameVersion withDetails(VersionDetails given) {
+        return new NameVersion(
+                id, cid, sequence, origin, time, author, owner, reservedBytes, policy, source, records, given);
     }
 
     static NameVersion read(String id, Map<?, ?> row) {
+        Map<String, byte[]> records = RowFields.map(row, "records", RowFields::bytes);
+        byte[] details = records.remove(DETAILS);
         return new NameVersion(
                 id,
                 RowFields.cid(row),
@@ -82,14 +98,19 @@ public record NameVersion(
                 RowFields.numberOrZero(row, "reserved"),
                 VersionPolicy.read(row),
                 SourceSequences.read(row),
-                RowFields.map(row, "records", RowFields::bytes));
+                records,
+                details == null ? null : VersionDetails.decode(details));
     }
 
     @Override
     public Map<String, Object> row() {
+        Map<String, byte[]> stored = new HashMap<>(records);
+        if (details != null) {
+            stored.put(DETAILS, details.encode());
+        }
         Map<String, Object> row = policy.newRow();
         row.putAll(Map.of("cid", cid.toString(), "sequence", sequence, "origin", origin, "time", time.toEpochMilli()));
-        row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "records", records));
+        row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "records", stored));
         row.put("reserved", reservedBytes);
         return row;
     }

@@ -90,7 +90,8 @@ public record PublishAttempt(
 
     /** The unsigned version that this attempt becomes. */
     public NameVersion succeeded(long sequence, long origin, Instant now) {
-        return new NameVersion(id, cid, sequence, origin, now, author, owner, reservedBytes, policy, source, Map.of());
+        return new NameVersion(
+                id, cid, sequence, origin, now, author, owner, reservedBytes, policy, source, Map.of(), null);
     }
 
     static PublishAttempt read(String id, Map<?, ?> row) {

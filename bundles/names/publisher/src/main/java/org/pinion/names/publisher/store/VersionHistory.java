@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
@@ -47,6 +48,7 @@ public final class VersionHistory {
     private final List<NameKey> keys;
     private final String failure;
     private final Map<PeerId, IpnsRecord> records = new HashMap<>();
+    private final Map<String, VersionDetails> detailsById;
 
     VersionHistory(
             String name,
@@ -67,6 +69,7 @@ public final class VersionHistory {
                 .toList();
         this.keys = keys.stream().sorted(NameKey.PRIMARY_FIRST).toList();
         this.failure = failure;
+        this.detailsById = completeDetails(versions);
         for (NameKey key : keys) {
             versions.stream()
                     .flatMap(version -> record(version, key).stream())
@@ -104,6 +107,19 @@ public final class VersionHistory {
             }
         }
         return kept.stream().limit(limit).toList();
+    }
+
+    private static Map<String, VersionDetails> completeDetails(List<NameVersion> newestFirst) {
+        Map<String, VersionDetails> byId = new HashMap<>();
+        VersionDetails inherited = new VersionDetails(1, NameOptions.OFF);
+        for (int i = newestFirst.size() - 1; i >= 0; i--) {
+            NameVersion version = newestFirst.get(i);
+            VersionDetails stored = version.details();
+            VersionDetails details = stored == null ? inherited : stored;
+            byId.put(version.id(), details);
+            inherited = new VersionDetails(Math.max(inherited.number(), details.number() + 1), details.options());
+        }
+        return byId;
     }
 
     private static Optional<IpnsRecord> record(NameVersion version, NameKey key) {
@@ -151,6 +167,25 @@ public final class VersionHistory {
     /** The policy that is in effect; empty before the first version of a name of the cluster. */
     public Optional<VersionPolicy> policy() {
         return isFollow() && head != null ? Optional.of(head.policy()) : live().map(NameVersion::policy);
+    }
+
+    /** The details of one of the {@link #versions}. One that has none stored gets the next number and its predecessor's options. */
+    public VersionDetails details(NameVersion version) {
+        return Objects.requireNonNull(detailsById.get(version.id()));
+    }
+
+    /** The options that are in effect, or those of a new name. */
+    public NameOptions options() {
+        return live().map(live -> details(live).options()).orElse(NameOptions.OF_NEW_NAME);
+    }
+
+    /** The number of the next version. */
+    public long nextNumber() {
+        return detailsById.values().stream()
+                        .mapToLong(VersionDetails::number)
+                        .max()
+                        .orElse(0)
+                + 1;
     }
 
     /** The CIDs of the versions that stay pinned, newest first. */

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.lists;
+package org.pinion.common.text;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,14 +23,12 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.http.PinParameters;
 
 /**
- * Decodes the bytes of a list. A byte-order mark or the zero bytes of the first character select UTF-16 or UTF-32. Everything
+ * Decodes the bytes of a text. A byte-order mark or the zero bytes of the first character select UTF-16 or UTF-32. Everything
  * else is UTF-8, in which each invalid byte is read as Windows-1252, so no look-ahead is needed. Not thread-safe.
  */
-final class ListDecoder {
+public final class TextDecoder {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int MARK_BYTES = 4;
     private static final int SAMPLE_CHARS = 1024;
@@ -39,33 +37,37 @@ final class ListDecoder {
     private final InputStream in;
     private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).flip();
     private final CharsetDecoder decoder;
-    private final boolean fallsBack;
+    private final @Nullable String binaryFormat;
     private boolean ended;
     private boolean hasFallenBack;
 
     /**
-     * Reads the first bytes.
+     * Reads the first bytes. The stream stays the caller's to close.
      *
-     * @param charset the encoding of a list without a byte-order mark; null to detect it
-     * @throws ClusterException {@code BAD_REQUEST} if they are not text
+     * @param charset the encoding of a text without a byte-order mark; null to detect it
      */
-    ListDecoder(InputStream in, @Nullable Charset charset) throws IOException {
+    public TextDecoder(InputStream in, @Nullable Charset charset) throws IOException {
         this.in = in;
         while (bytes.remaining() < MARK_BYTES && !ended) {
             readBytes();
         }
         Charset detected = detect();
         Charset chosen = detected != null ? detected : charset != null ? charset : StandardCharsets.UTF_8;
-        fallsBack = detected == null && charset == null;
+        boolean fallsBack = detected == null && charset == null;
         decoder = chosen.newDecoder();
         if (!fallsBack) {
             decoder.onMalformedInput(CodingErrorAction.REPLACE).onUnmappableCharacter(CodingErrorAction.REPLACE);
         }
-        refuseBinary(chosen);
+        binaryFormat = detectBinary(chosen);
+    }
+
+    /** Null if the first bytes are text. Otherwise the format and the remedy, as the rest of the sentence "the file is". */
+    public @Nullable String binaryFormat() {
+        return binaryFormat;
     }
 
     /** Whether a byte was read as Windows-1252. */
-    boolean hasFallenBack() {
+    public boolean hasFallenBack() {
         return hasFallenBack;
     }
 
@@ -121,13 +123,12 @@ final class ListDecoder {
         return true;
     }
 
-    private void refuseBinary(Charset charset) {
+    private @Nullable String detectBinary(Charset charset) {
         if (startsWith('P', 'K', 3, 4) || startsWith(0xd0, 0xcf, 0x11, 0xe0)) {
-            throw PinParameters.bad(
-                    "the list is a workbook or a ZIP archive; save the sheet as CSV, or unpack the archive");
+            return "a workbook or a ZIP archive; save the sheet as CSV, or unpack the archive";
         }
         if (startsWith(0x1f, 0x8b)) {
-            throw PinParameters.bad("the list is compressed with gzip; decompress it first");
+            return "compressed with gzip; decompress it first";
         }
         long controls = charset.decode(bytes.duplicate())
                 .chars()
@@ -136,7 +137,8 @@ final class ListDecoder {
                 .count();
         // One damaged line is reported as a line. Random bytes have 8% of these characters.
         if (startsWith('%', 'P', 'D', 'F') || controls > 2 + Math.min(bytes.limit(), SAMPLE_CHARS) / 64) {
-            throw PinParameters.bad("the list is a binary file; a list of CIDs is text, CSV or JSON");
+            return "a binary file; save it as text";
         }
+        return null;
     }
 }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.gateway;
+package org.pinion.common.site;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -21,25 +21,25 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Percent-encoding for the URLs that the gateway sends. */
-final class UrlText {
+/** Percent-encoding for the URLs of a site. Any thread. */
+public final class UrlText {
     /** Characters that a browser reads differently in a URL; for example, it takes a backslash for a slash. */
     private static final Pattern UNSAFE = Pattern.compile("[^\\x21-\\x7e]|\\\\");
 
     private UrlText() {}
 
     /** Encodes one segment of a path, or a value in a query. */
-    static String encode(String text) {
+    public static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Encodes names as an absolute path; empty if there are none. */
-    static String path(List<String> names) {
+    public static String path(List<String> names) {
         return names.stream().map(name -> "/" + encode(name)).collect(Collectors.joining());
     }
 
     /** Decodes a path. One that is not well encoded is taken as it is. */
-    static String decode(String path) {
+    public static String decode(String path) {
         try {
             return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException notEncoded) {
@@ -48,7 +48,7 @@ final class UrlText {
     }
 
     /** Encodes the characters that a URL should not have, and leaves existing escapes alone. */
-    static String escapeUnsafe(String url) {
+    public static String escapeUnsafe(String url) {
         return UNSAFE.matcher(url)
                 .replaceAll(found -> HexFormat.of()
                         .withPrefix("%")

@@ -11,25 +11,28 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.lists;
+package org.pinion.ipld.dag.path;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pinion.ipld.dag.path.IpfsPath;
 
 /** Reads the ways in which people write a CID: bare, as an IPFS path, as an {@code ipfs://} URL or as a gateway URL. Pure. */
-final class ContentReferences {
+public final class ContentReferences {
     private static final int MAX_QUOTED_CHARS = 100;
     /** What spreadsheets, chats and word processors put around a value. */
     private static final String WRAPPERS = "\"'`<>=\u2018\u2019\u201c\u201d\u00a0\u202f\u200b\u200e\u200f\ufeff";
 
     private static final Pattern NATIVE_URL = Pattern.compile("(?i)(ip[fn]s)://(?:ipfs/)?([^?#]*).*");
     private static final Pattern SUBDOMAIN_URL =
-            Pattern.compile("(?i)(?:https?://)?(\\w{8,})\\.ipfs\\.[\\w.:-]+(/[^?#]*)?(?:[?#].*)?");
+            Pattern.compile("(?i)(?:https?://)?([\\w-]+)\\.(ip[fn]s)\\.[\\w.:-]+(/[^?#]*)?(?:[?#].*)?");
+    private static final Pattern PREFIXED = Pattern.compile("/ip(?:fs|ns|ld)/|(?i:ip[fn]s)://");
+    private static final Pattern WEB_URL = Pattern.compile("(?i)https?://");
+    private static final Pattern NESTED_ROOT = Pattern.compile("/ip[fn]s/\\w{32,}");
     private static final Pattern PATH_URL =
             Pattern.compile("(?i)(?:https?://|dweb:|[\\w.:-]+(?=/))[^?#\\s]*?/(ip[fn]s)/([^?#]*).*");
     private static final Pattern CID_LIKE = Pattern.compile("(?:Qm|baf|BAF)\\w{5,}|\\w{32,}");
@@ -41,7 +44,7 @@ final class ContentReferences {
      *
      * @throws IllegalArgumentException with a message for the user
      */
-    static IpfsPath parse(String written) {
+    public static IpfsPath parse(String written) {
         String text = unwrap(written);
         boolean isBare = text.indexOf('/') < 0 && text.indexOf('.') < 0;
         try {
@@ -56,8 +59,28 @@ final class ContentReferences {
         }
     }
 
+    /**
+     * Reads an argument that may also be the name of a pin. Unlike {@link #parse}, it strips nothing, because a file's name may end
+     * in a blank or a quote, and a URL needs its scheme.
+     *
+     * @return empty if the text may be a name
+     * @throws IllegalArgumentException if it begins like {@code /ipfs/} or {@code ipfs://} and is malformed
+     */
+    public static Optional<IpfsPath> parseExplicit(String text) {
+        boolean isPrefixed = PREFIXED.matcher(text).lookingAt();
+        try {
+            return Optional.of(
+                    IpfsPath.parse(isPrefixed || WEB_URL.matcher(text).lookingAt() ? path(text) : text));
+        } catch (IllegalArgumentException e) {
+            if (isPrefixed) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
     /** Whether the whole text is one reference. */
-    static boolean isReference(String text) {
+    public static boolean isReference(String text) {
         try {
             parse(text);
             return true;
@@ -67,24 +90,48 @@ final class ContentReferences {
     }
 
     /** Whether a text contains something that resembles a CID, valid or not. Cheap, because it throws no exception. */
-    static boolean resemblesCid(String text) {
+    public static boolean resemblesCid(String text) {
         return CID_LIKE.matcher(text).find();
     }
 
-    /** A value of the list for a message, shortened. */
-    static String quote(String text) {
+    /** A value in double quotes for a message, shortened. */
+    public static String quote(String text) {
         return '"' + (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text) + '"';
     }
 
     private static String path(String text) {
-        Matcher url = NATIVE_URL.matcher(text);
-        if (url.matches() || url.usePattern(PATH_URL).matches()) {
+        Matcher url = SUBDOMAIN_URL.matcher(text);
+        if (url.matches()) {
+            String root = subdomainRoot(url.group(2), url.group(1));
+            String rest = Objects.requireNonNullElse(url.group(3), "");
+            // Some gateways repeat the root in the path.
+            if (!root.isEmpty() && !NESTED_ROOT.matcher(rest).lookingAt()) {
+                return root + percentDecoded(rest);
+            }
+        }
+        if (url.usePattern(NATIVE_URL).matches()
+                || (url.usePattern(PATH_URL).matches() && !isCid(text.substring(0, text.indexOf('/'))))) {
             return "/" + url.group(1).toLowerCase(Locale.ROOT) + "/" + percentDecoded(url.group(2));
         }
-        if (url.usePattern(SUBDOMAIN_URL).matches()) {
-            return "/ipfs/" + url.group(1) + percentDecoded(Objects.requireNonNullElse(url.group(2), ""));
-        }
         return text;
+    }
+
+    /** The path that the first label of a subdomain gateway's host stands for; empty for an ordinary host such as {@code docs.ipfs.tech}. */
+    private static String subdomainRoot(String namespace, String label) {
+        if (isCid(label)) {
+            return "/" + namespace.toLowerCase(Locale.ROOT) + "/" + label;
+        }
+        // In the label of a DNSLink domain, a dash stands for a dot and two dashes for a dash.
+        String domain = label.replace('-', '.').replace("..", "-");
+        return namespace.equalsIgnoreCase("ipns") && domain.contains(".") ? "/ipns/" + domain : "";
+    }
+
+    private static boolean isCid(String text) {
+        try {
+            return resemblesCid(text) && IpfsPath.parse(text).bareCid().isPresent();
+        } catch (InvalidPathException e) {
+            return false;
+        }
     }
 
     private static String percentDecoded(String path) {

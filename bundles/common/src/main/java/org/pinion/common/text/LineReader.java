@@ -11,47 +11,60 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.lists;
+package org.pinion.common.text;
 
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.CharBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The characters of a list, line by line or as a stream, with a look-ahead. LF, CRLF and CR end a line. A read blocks only if it
+ * The characters of a text, line by line or as a stream. LF, CRLF and CR end a line. A read blocks only if it
  * has nothing to return, so that a client can wait for the result of a line before it sends the next. Not thread-safe.
  */
-final class ListText extends Reader {
-    /** The limit of a line, a CSV row and a JSON object. */
-    static final int MAX_LINE_CHARS = 64 << 10;
+public final class LineReader extends Reader {
+    /** The default limit of a line. */
+    public static final int MAX_LINE_CHARS = 64 << 10;
 
     private static final int READ_CHARS = 16 << 10;
+    private static final Pattern TERMINAL_COLOURS = Pattern.compile("\\e\\[[0-9;]*m");
 
     /**
      * A line without its end and without a byte-order mark, which concatenated files also have in the middle.
      *
      * @param isTooLong whether the text is only its beginning
      */
-    record Line(long number, String text, boolean isTooLong) {}
+    public record Line(long number, String text, boolean isTooLong) {}
 
-    private final ListDecoder decoder;
+    private final TextDecoder decoder;
+    private final int maxLineChars;
     private char[] buffer = new char[2 * READ_CHARS];
     private int position;
     private int end;
     private long lineCount;
     private boolean afterCarriageReturn;
     private boolean insideLongLine;
-    private boolean isRemembering = true;
+    private boolean isRemembering;
 
-    /** Keeps everything that is read in memory until {@link #rewind}; the caller bounds it. */
-    ListText(ListDecoder decoder) {
+    /** Reads in bounded memory. A line with more characters than the limit is {@link Line#isTooLong}. */
+    public LineReader(TextDecoder decoder, int maxLineChars) {
         this.decoder = decoder;
+        this.maxLineChars = maxLineChars;
     }
 
-    /** Ends the look-ahead, and continues after this number of lines. */
-    void rewind(long skippedLines) throws IOException {
+    /** A reader that keeps everything that is read in memory until {@link #rewind}; the caller bounds it. */
+    public static LineReader withLookAhead(TextDecoder decoder) {
+        LineReader reader = new LineReader(decoder, MAX_LINE_CHARS);
+        reader.isRemembering = true;
+        return reader;
+    }
+
+    /** Ends the look-ahead of {@link #withLookAhead}, and continues after this number of lines. Call it at most once. */
+    public void rewind(long skippedLines) throws IOException {
         position = 0;
         lineCount = 0;
         afterCarriageReturn = false;
@@ -63,18 +76,17 @@ final class ListText extends Reader {
     }
 
     /** The characters of the look-ahead so far. */
-    int lookAheadChars() {
+    public int lookAheadChars() {
         return position;
     }
 
     /** The number of lines that {@link #nextLine} has returned or {@link #rewind} has skipped. */
-    long lineCount() {
+    public long lineCount() {
         return lineCount;
     }
 
     /** The next line, or null at the end. */
-    @Nullable
-    Line nextLine() throws IOException {
+    public @Nullable Line nextLine() throws IOException {
         while (insideLongLine && available(1)) {
             char c = buffer[position++];
             afterCarriageReturn = c == '\r';
@@ -84,7 +96,7 @@ final class ListText extends Reader {
             return null;
         }
         int length = 0;
-        while (length <= MAX_LINE_CHARS && available(length + 1)) {
+        while (length <= maxLineChars && available(length + 1)) {
             char c = buffer[position + length];
             if (c == '\n' || c == '\r') {
                 afterCarriageReturn = c == '\r';
@@ -92,7 +104,7 @@ final class ListText extends Reader {
             }
             length++;
         }
-        insideLongLine = length > MAX_LINE_CHARS;
+        insideLongLine = length > maxLineChars;
         return take(length, 0);
     }
 
@@ -147,4 +159,56 @@ final class ListText extends Reader {
     /** The stream stays the caller's to close. */
     @Override
     public void close() {}
+
+    /** A text without terminal colours and the blanks around it, including non-breaking ones, NUL padding and the end-of-file character of DOS. */
+    public static String strip(String written) {
+        String text = written.indexOf('\u001b') < 0
+                ? written
+                : TERMINAL_COLOURS.matcher(written).replaceAll("");
+        int from = 0;
+        int to = text.length();
+        while (from < to && isBlank(text.charAt(from))) {
+            from++;
+        }
+        while (to > from && isBlank(text.charAt(to - 1))) {
+            to--;
+        }
+        return text.substring(from, to);
+    }
+
+    /** Splits a text at its blanks. No word is empty. */
+    public static List<String> words(String text) {
+        List<String> words = new ArrayList<>();
+        int from = 0;
+        while (from < text.length()) {
+            int to = endOfWord(text, from);
+            if (to > from) {
+                words.add(text.substring(from, to));
+            }
+            from = to + 1;
+        }
+        return words;
+    }
+
+    /** The index of the first blank of a text, or its length if it has none. */
+    public static int endOfWord(String text) {
+        return endOfWord(text, 0);
+    }
+
+    private static int endOfWord(String text, int from) {
+        int end = from;
+        while (end < text.length() && !isBlank(text.charAt(end))) {
+            end++;
+        }
+        return end;
+    }
+
+    private static boolean isBlank(char c) {
+        return (c >= '\t' && c <= '\r')
+                || c == 0
+                || c == 0x1a
+                || c == '\u200b'
+                || c == '\ufeff'
+                || Character.isSpaceChar(c);
+    }
 }

@@ -1,0 +1,142 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.content;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pinion.api.common.pins.CallerPart;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.names.ClusterNames;
+import org.pinion.spi.names.ContentResolver.Resolved;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.state.PinIndexes;
+
+/** Replaces the name of a pin or a site in a reference by its CID. Any thread that may block on the disk. */
+final class ContentNames {
+    private static final int MAX_CANDIDATES = 10;
+    /** Bounds the lookups for one reference: a pin's name can be given if it has fewer slashes than this. */
+    private static final int MAX_NAME_SEGMENTS = 32;
+
+    private final CallerPart<PinIndexes> pins;
+    private final Part<ClusterNames> sites;
+
+    ContentNames(Parts parts) {
+        pins = new CallerPart<>(parts, PinIndexes.class);
+        sites = parts.of(ClusterNames.class);
+    }
+
+    /** A name cannot hide a CID or a URL, but it comes before the forms that are guesses, such as a URL without its scheme. */
+    Resolved resolve(String text, Caller caller) {
+        return explicit(text)
+                .map(path -> new Resolved(path, ""))
+                .or(() -> byName(text, caller))
+                .orElseGet(() -> new Resolved(pasted(text), ""));
+    }
+
+    private static Optional<IpfsPath> explicit(String text) {
+        if (text.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "the path is empty; give a CID, a path, a URL, or the name of a pin or a site");
+        }
+        try {
+            return ContentReferences.parseExplicit(text);
+        } catch (IllegalArgumentException e) {
+            String kind = text.startsWith("/ipns/") || text.startsWith("ipns:") ? "IPNS" : "IPFS";
+            String reason = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    ContentReferences.quote(text) + " is not a valid " + kind + " path: " + reason,
+                    e);
+        }
+    }
+
+    private static IpfsPath pasted(String text) {
+        try {
+            return ContentReferences.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND,
+                    ContentReferences.resemblesCid(text)
+                            ? e.getMessage() + "; it is not the name of a pin or a site either"
+                            : ContentReferences.quote(text)
+                                    + " begins with neither a CID nor the name of a pin or a site;"
+                                    + " \"pin ls\" and \"name ls\" list them",
+                    e);
+        }
+    }
+
+    /** A pin's name may contain slashes, so the longest prefix that is a name wins. */
+    private Optional<Resolved> byName(String text, Caller caller) {
+        List<String> segments = List.of(text.split("/", MAX_NAME_SEGMENTS + 1));
+        for (int count = Math.min(segments.size(), MAX_NAME_SEGMENTS); count > 0; count--) {
+            String name = String.join("/", segments.subList(0, count));
+            Optional<Cid> root = name.isEmpty() ? Optional.empty() : root(name, caller);
+            if (root.isPresent()) {
+                return Optional.of(new Resolved(IpfsPath.parse(root.get() + text.substring(name.length())), name));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Cid> root(String name, Caller caller) {
+        Optional<Cid> live = liveVersion(name, caller);
+        List<Pin> named = pins.get(caller)
+                .named(name)
+                .filter(pin -> live.isEmpty() || !(pin.cid().equals(live.get()) || isVersion(pin, name)))
+                .take(MAX_CANDIDATES + 1);
+        if (named.isEmpty()) {
+            return live;
+        }
+        if (live.isEmpty() && named.size() == 1) {
+            return Optional.of(named.get(0).cid());
+        }
+        String candidates = Stream.concat(
+                        live.stream().map(cid -> cid + " (the site's live version)"),
+                        named.stream()
+                                .limit(MAX_CANDIDATES)
+                                .map(pin -> pin.cid().toString()))
+                .collect(Collectors.joining(", "));
+        throw new ClusterException(
+                ErrorCode.BAD_REQUEST,
+                (live.isEmpty() ? "several pins" : "a site and other content") + " are named "
+                        + ContentReferences.quote(name)
+                        + "; give one of their CIDs instead: " + candidates
+                        + (named.size() > MAX_CANDIDATES ? " and more" : ""));
+    }
+
+    /** Empty unless the name is that of a site which the caller may see. */
+    Optional<Cid> liveVersion(String name, Caller caller) {
+        return Optional.ofNullable(caller.seesName(name) ? sites.now() : null)
+                .flatMap(all -> all.find(name))
+                .map(live -> IpfsPath.parse(live.path()).root());
+    }
+
+    /** The pin's own marks decide, because a released version stays in the pin set for a moment after its record has ended. */
+    private static boolean isVersion(Pin pin, String site) {
+        return OwnerMarks.of(pin).listed().stream()
+                .filter(owner -> owner.kind().equals(OwnerMarks.UNLISTED_VERSIONS.kind()))
+                .anyMatch(owner -> owner.id().isEmpty() || owner.id().startsWith(site + "/"));
+    }
+}

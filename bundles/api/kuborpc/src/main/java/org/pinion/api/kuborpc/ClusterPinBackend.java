@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.kuborpc;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.pinion.api.common.EmbeddedNode;
+import org.pinion.api.common.pins.CallerPart;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.config.Secrets;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+
+/**
+ * Makes each pin a request in the cluster. The caller has the role {@code own} there, so it sees and ends only its own requests, and the
+ * local pins that have not become one.
+ */
+final class ClusterPinBackend implements PinBackend {
+    /** No local user has a colon in its name. */
+    private static final String USER_PREFIX = "kuborpc:";
+
+    private final EmbeddedNode node;
+    private final NodePinBackend local;
+    private final CallerPart<Pinset> pinset;
+    private final Part<Secrets> identity;
+
+    ClusterPinBackend(EmbeddedNode node, Parts parts) {
+        this.node = node;
+        local = new NodePinBackend(node, parts);
+        pinset = new CallerPart<>(parts, Pinset.class);
+        identity = parts.of(Secrets.class);
+    }
+
+    /** The applications of each peer are a separate owner, as those of separate Kubo nodes are. */
+    private Pinset requests(KuboCall call) {
+        Caller caller = call.exchange().caller();
+        String user =
+                CallerPart.isOperator(caller) ? USER_PREFIX + identity.get().peerId() : caller.user();
+        return pinset.get(Caller.user(user, Role.OWN, caller.credential()));
+    }
+
+    @Override
+    public CompletableFuture<Void> store(Pin pin, KuboCall call) {
+        // The node would replace another owner's recursive pin with the direct one.
+        return kind(pin) == IpfsPinStatus.DIRECT && local.recorded(pin.cid(), call) == IpfsPinStatus.RECURSIVE
+                ? CompletableFuture.completedFuture(null)
+                : local.store(pin, call);
+    }
+
+    @Override
+    public void commit(Pin pin, KuboCall call) {
+        try {
+            Pinset requests = requests(call);
+            // Kubo's commands have no replication or metadata, so a repeated pin keeps what was set elsewhere.
+            PinOptions options = requests.get(pin.cid()).map(Pin::options).orElse(PinOptions.NONE).toBuilder()
+                    .mode(pin.options().mode())
+                    .name(pin.options().name())
+                    .expireAt(null)
+                    .pinUpdate(null)
+                    .userAllocations(List.of(identity.get().peerId()))
+                    .build();
+            EmbeddedNode.await(requests.pin(Pin.of(pin.cid(), options)).toCompletableFuture(), call.deadline());
+        } catch (ClusterException e) {
+            throw new ClusterException(
+                    e.code(),
+                    pin.cid() + " is pinned only on this peer, because its cluster pin failed: " + e.getMessage(),
+                    e);
+        }
+        node.localPins().handOver(pin.cid());
+    }
+
+    @Override
+    public void unpin(Cid root, KuboCall call) {
+        Pinset requests = requests(call);
+        if (requests.get(root).isPresent()) {
+            EmbeddedNode.await(requests.unpin(root).toCompletableFuture(), call.deadline());
+        }
+        local.endLocalPin(root, call);
+    }
+
+    private static IpfsPinStatus kind(Pin pin) {
+        return pin.options().mode() == PinMode.DIRECT ? IpfsPinStatus.DIRECT : IpfsPinStatus.RECURSIVE;
+    }
+
+    @Override
+    public IpfsPinStatus recorded(Cid root, KuboCall call) {
+        return requests(call)
+                .get(root)
+                .or(() -> node.localPins().get(root))
+                .map(ClusterPinBackend::kind)
+                .orElse(IpfsPinStatus.UNPINNED);
+    }
+
+    @Override
+    public boolean isListed(Cid root, IpfsPinStatus kind, KuboCall call) {
+        return recorded(root, call) == kind;
+    }
+
+    @Override
+    public void list(IpfsPinStatus kind, KuboCall call, RootVisitor visitor) throws IOException {
+        Pinset requests = requests(call);
+        visitor.visitAll(requests.list(null).filter(pin -> kind(pin) == kind).map(Pin::cid));
+        visitor.visitAll(node.localPins()
+                .list()
+                .filter(pin -> kind(pin) == kind && requests.get(pin.cid()).isEmpty())
+                .map(Pin::cid));
+    }
+
+    @Override
+    public String name(Cid root, KuboCall call) {
+        return requests(call).get(root).map(pin -> pin.options().name()).orElseGet(() -> local.name(root, call));
+    }
+}
