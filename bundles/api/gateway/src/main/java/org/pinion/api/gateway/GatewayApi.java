@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.SiteLinks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,11 +61,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = GatewayApi.PID,
-        service = HttpApi.class,
+        service = {HttpApi.class, SiteLinks.class},
         configurationPid = GatewayApi.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
-public final class GatewayApi implements HttpApi {
+public final class GatewayApi implements HttpApi, SiteLinks {
     static final String PID = "org.pinion.api.gateway";
 
     private static final Logger LOG = LoggerFactory.getLogger(PID);
@@ -139,6 +141,15 @@ public final class GatewayApi implements HttpApi {
     @Override
     public AccessSettings access() {
         return access;
+    }
+
+    @Override
+    public Optional<String> link(String name, String ipnsName) {
+        HttpSettings http = settings;
+        return http.listen().stream()
+                .flatMap(address -> address.value("tcp").stream())
+                .flatMap(port -> serving.link(name, ipnsName, port, http.tls().isPresent()).stream())
+                .findFirst();
     }
 
     /** Content is public by its CID, so every user may read it. */

@@ -17,8 +17,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -130,5 +132,21 @@ record GatewaySettings(
     boolean listsName(String name) {
         String root = IpfsPath.Namespace.IPNS.prefix() + name + "/";
         return sites.values().stream().anyMatch(target -> (target + "/").startsWith(root));
+    }
+
+    /** The URL of a name at a listener. Plain HTTP on another port than 80 is usually behind a proxy, whose URL is unknown. */
+    Optional<String> link(String name, String ipnsName, String port, boolean hasTls) {
+        boolean isDefaultPort = port.equals(hasTls ? "443" : "80");
+        if (!hasTls && !isDefaultPort) {
+            return Optional.empty();
+        }
+        List<String> targets = List.of(name, IpfsPath.Namespace.IPNS.prefix() + ipnsName);
+        return sites.entrySet().stream()
+                .filter(site -> targets.contains(site.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .findFirst()
+                .or(() -> subdomainHosts.stream().sorted().findFirst().map(host -> ipnsName + ".ipns." + host))
+                .map(host -> (hasTls ? "https://" : "http://") + host + (isDefaultPort ? "" : ":" + port) + "/");
     }
 }

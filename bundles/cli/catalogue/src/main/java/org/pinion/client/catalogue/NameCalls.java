@@ -156,11 +156,13 @@ final class NameCalls {
         }
         String address = RowPrinter.line(JsonRows.text(row, "path"));
         boolean isBrief = call.flag("quiet") || call.encoding().isJson();
-        print(row, (isBrief ? "" : message + "\n" + linkLine(address)) + address + "\n");
+        print(row, (isBrief ? "" : message + "\n" + linkLine(address, JsonRows.text(row, "link"))) + address + "\n");
     }
 
-    private String linkLine(String address) {
-        Optional<String> link = GatewayLinks.of(call).flatMap(gateway -> gateway.toName(address, call.apiUrl()));
+    private String linkLine(String address, String ownHost) {
+        Optional<String> link = ownHost.isEmpty()
+                ? GatewayLinks.of(call).flatMap(gateway -> gateway.toName(address, call.apiUrl()))
+                : Optional.of(ownHost);
         if (link.isEmpty()) {
             note("There is no link, because this peer names no gateway; set api.webui.gateway_url to the URL of one.");
         }

@@ -98,6 +98,12 @@ class PublishCommandTest {
             assertThat(bench.out).isEqualTo("done\n" + link + "/ipns/key\n");
         }
         assertThat(bench.err).contains("api.webui.gateway_url");
+
+        bench.answer(
+                "POST /names/blog/versions",
+                "{\"switched\":true,\"path\":\"/ipns/key\",\"link\":\"https://blog.example/\"}");
+        assertThat(publish(CID)).isZero();
+        assertThat(bench.out).endsWith("link: https://blog.example/\n/ipns/key\n");
     }
 
     @Test

@@ -34,5 +34,8 @@ public record PublishProgress(
         @DocumentField(optional = true) @Nullable String hint,
 
         @DocumentField(value = "The number of the new version, such as v2", optional = true) @Nullable
-        String version)
+        String version,
+
+        @DocumentField(value = "The site's URL, if this peer's gateway has a host for it", optional = true) @Nullable
+        String link)
         implements Document {}

@@ -59,6 +59,7 @@ import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.SiteLinks;
 
 /** Lists, publishes, rolls back and removes the names of the cluster. */
 public final class NameEndpoints implements EndpointProvider {
@@ -80,6 +81,7 @@ public final class NameEndpoints implements EndpointProvider {
     private final VersionQuota quota;
     private final ContentCheck content;
     private final Part<ContentResolver> resolver;
+    private final Part<SiteLinks> gateway;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_PUBLISHES);
 
@@ -94,6 +96,7 @@ public final class NameEndpoints implements EndpointProvider {
         quota = new VersionQuota(parts);
         content = new ContentCheck(parts, executors);
         resolver = parts.of(ContentResolver.class);
+        gateway = parts.of(SiteLinks.class);
     }
 
     @Override
@@ -368,7 +371,16 @@ public final class NameEndpoints implements EndpointProvider {
                         : requests.store().get(name).keys().get(0).path(),
                 version == null ? null : version.sequence(),
                 hint.isEmpty() ? null : hint,
-                label);
+                label,
+                version == null ? null : link(name));
+    }
+
+    private @Nullable String link(String name) {
+        SiteLinks links = gateway.now();
+        return links == null
+                ? null
+                : links.link(name, requests.store().get(name).keys().get(0).text())
+                        .orElse(null);
     }
 
     private CommandResult remove(EndpointCall call) {
