@@ -42,10 +42,6 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-client</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.exec</artifactId>
       <scope>test</scope>

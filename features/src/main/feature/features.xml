@@ -278,7 +278,6 @@
     <details>Also uses, if installed: pinion-maintenance-sizes</details>
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
-    <feature>pinion-jetty-client</feature>
     <feature>pinion-toolkit</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.ipfsconnector.ipfshttp/${project.version}</bundle>
   </feature>

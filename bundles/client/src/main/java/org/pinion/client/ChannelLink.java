@@ -18,7 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Map;
-import org.pinion.client.http.Link;
+import org.pinion.common.http.wire.Link;
 
 /** Adapts the channel of a caller's {@link Transport} to the HTTP stack, which does not depend on this package. */
 record ChannelLink(Transport.Channel channel) implements Link {

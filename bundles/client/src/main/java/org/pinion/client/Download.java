@@ -23,10 +23,10 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.pinion.client.http.HttpConnection;
 import org.pinion.client.http.Redirect;
 import org.pinion.client.http.SocketConnector;
 import org.pinion.client.http.Urls;
+import org.pinion.common.http.wire.HttpConnection;
 
 /**
  * What is behind an {@code http} or {@code https} URL. Redirects are followed, proxies and trusted authorities are those of

@@ -21,12 +21,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pinion.client.http.ConnectionPool;
-import org.pinion.client.http.HttpConnection;
 import org.pinion.client.http.PathPrefix;
 import org.pinion.client.http.Redirect;
 import org.pinion.client.http.SocketConnector;
 import org.pinion.client.http.Urls;
+import org.pinion.common.http.wire.ConnectionPool;
+import org.pinion.common.http.wire.HttpConnection;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**

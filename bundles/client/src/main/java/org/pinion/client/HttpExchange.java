@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.pinion.client.http.ConnectionPool;
-import org.pinion.client.http.HttpConnection;
 import org.pinion.client.http.Redirect;
+import org.pinion.common.http.wire.ConnectionPool;
+import org.pinion.common.http.wire.HttpConnection;
 import org.pinion.spi.http.StreamEnd;
 
 /** A request that was answered without an error; its body is still to be read. */

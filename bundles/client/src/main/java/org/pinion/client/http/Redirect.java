@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import org.pinion.common.http.wire.HttpConnection;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**

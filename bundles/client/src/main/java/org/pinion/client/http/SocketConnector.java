@@ -32,6 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.http.wire.Link;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.tls.SystemTrust;
 

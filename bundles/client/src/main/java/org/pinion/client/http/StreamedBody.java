@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.http.wire.HttpConnection;
 
 /**
  * The body of a request, from a source that can be read only once. {@link #run} is for the sender's thread; the other

@@ -25,6 +25,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import org.pinion.common.http.wire.Link;
 
 /** A unix socket. The JDK's know no timeouts, so reads and writes wait on selectors. */
 final class UnixLink implements Link {

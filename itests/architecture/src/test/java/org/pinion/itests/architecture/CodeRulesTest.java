@@ -84,7 +84,8 @@ class CodeRulesTest {
     void intervalsAreMeasuredByTheTicker() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(EXECUTORS, PROGRAMS, EVENT_LOOPS, "org.pinion.client..")
+                .resideOutsideOfPackages(
+                        EXECUTORS, PROGRAMS, EVENT_LOOPS, "org.pinion.client..", "org.pinion.common.http.wire")
                 .should()
                 .callMethodWhere(call("java.lang.System", "nanoTime"))
                 .check(code);

@@ -150,6 +150,11 @@ public final class RecordedKubo implements AutoCloseable {
         return commands;
     }
 
+    /** The number of connections accepted so far. */
+    public int connections() {
+        return clients.size();
+    }
+
     /** Lines of the headers of all requests so far. */
     public Queue<String> headers() {
         return headers;

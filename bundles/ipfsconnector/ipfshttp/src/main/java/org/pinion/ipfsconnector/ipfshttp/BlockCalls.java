@@ -16,7 +16,6 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +29,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
-import org.eclipse.jetty.client.ByteBufferRequestContent;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Codecs;
@@ -203,20 +201,18 @@ final class BlockCalls {
     private Sent startPut(List<Block> group) {
         Format format = Format.of(group.get(0).cid());
         Set<Multihash> missing = new HashSet<>();
-        // each buffer is a write of its own: what is between two blocks is one
-        List<ByteBuffer> body = new ArrayList<>();
+        List<byte[]> body = new ArrayList<>();
         String delimiter = "--" + BOUNDARY;
         for (Block block : group) {
             missing.add(block.cid().multihash());
             body.add(utf8(delimiter + "\r\nAbspath-Encoded: \r\n"
                     + "Content-Disposition: form-data; name=\"file\"; filename=\"" + block.cid() + "\"\r\n"
                     + "Content-Type: application/octet-stream\r\n\r\n"));
-            body.add(ByteBuffer.wrap(block.data()));
+            body.add(block.data());
             delimiter = "\r\n--" + BOUNDARY;
         }
         body.add(utf8(delimiter + "--\r\n"));
-        ByteBufferRequestContent content = new ByteBufferRequestContent(
-                "multipart/form-data; boundary=" + BOUNDARY, body.toArray(ByteBuffer[]::new));
+        MultipartBody content = new MultipartBody(BOUNDARY, body);
         KuboRpc.Call call = rpc.call(format.command(), settings.requestTimeout(), content);
         int count = group.size();
         return new Sent(call, readResponse(call, () -> answer(call, missing, count)), List.of());
@@ -274,8 +270,8 @@ final class BlockCalls {
         }
     }
 
-    private static ByteBuffer utf8(String text) {
-        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A block's bytes, checked. Cancelling {@code caller} ends Kubo's search, and frees this thread. */

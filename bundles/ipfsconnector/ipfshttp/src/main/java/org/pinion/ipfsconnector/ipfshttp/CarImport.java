@@ -16,13 +16,10 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.eclipse.jetty.client.ByteBufferRequestContent;
-import org.eclipse.jetty.client.Request;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.multiformats.Varint;
@@ -42,8 +39,8 @@ final class CarImport {
     private CarImport() {}
 
     /** A multipart body that refers to the blocks' bytes without copying them. It names no root, as Kubo would announce that. */
-    static Request.Content body(List<Block> blocks, String boundary) {
-        List<ByteBuffer> body = new ArrayList<>();
+    static MultipartBody body(List<Block> blocks, String boundary) {
+        List<byte[]> body = new ArrayList<>();
         ByteArrayOutputStream between = new ByteArrayOutputStream();
         between.writeBytes(
                 ascii("--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"blocks\"\r\n"
@@ -57,13 +54,12 @@ final class CarImport {
             byte[] cid = block.cid().bytes();
             between.writeBytes(Varint.encode((long) cid.length + block.data().length));
             between.writeBytes(cid);
-            body.add(ByteBuffer.wrap(between.toByteArray()));
-            body.add(ByteBuffer.wrap(block.data()));
+            body.add(between.toByteArray());
+            body.add(block.data());
             between.reset();
         }
-        body.add(ByteBuffer.wrap(ascii("\r\n--" + boundary + "--\r\n")));
-        return new ByteBufferRequestContent(
-                "multipart/form-data; boundary=" + boundary, body.toArray(ByteBuffer[]::new));
+        body.add(ascii("\r\n--" + boundary + "--\r\n"));
+        return new MultipartBody(boundary, body);
     }
 
     /** Reads the response, and fails unless the node says that it has stored {@code count} blocks. */

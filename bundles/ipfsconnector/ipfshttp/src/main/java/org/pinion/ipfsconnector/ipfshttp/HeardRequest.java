@@ -15,9 +15,7 @@ package org.pinion.ipfsconnector.ipfshttp;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import org.eclipse.jetty.client.Request;
-import org.eclipse.jetty.client.Result;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.observations.Operation;
@@ -34,8 +32,6 @@ final class HeardRequest {
     private final String command;
     private final long began;
     private final @Nullable Span span;
-    private final AtomicLong sent = new AtomicLong();
-    private final AtomicLong received = new AtomicLong();
 
     HeardRequest(List<OperationListener> listeners, Executors executors, String command) {
         this.listeners = listeners;
@@ -45,30 +41,24 @@ final class HeardRequest {
         span = Span.begin(listeners);
     }
 
-    void follow(Request request) {
-        Span traced = span;
-        if (traced != null) {
-            request.headers(headers -> headers.put("traceparent", traced.traceparent()));
+    void addTraceHeader(Map<String, String> headers) {
+        if (span != null) {
+            headers.put("traceparent", span.traceparent());
         }
-        request.onRequestContent((asked, bytes) -> sent.addAndGet(bytes.remaining()))
-                .onResponseContent((response, bytes) -> received.addAndGet(bytes.remaining()))
-                .onComplete(this::ended);
     }
 
-    private void ended(Result result) {
-        int status = result.getResponse() == null || result.getResponse().getStatus() == 0
-                ? NO_ANSWER
-                : result.getResponse().getStatus();
+    /** {@code status} is 0 if there was no response. */
+    void ended(int status, long receivedBytes, long sentBytes) {
         int arguments = command.indexOf('?');
         Operation operation = new Operation(
                         Operation.Kind.HTTP_CLIENT,
                         "ipfshttp",
                         arguments < 0 ? command : command.substring(0, arguments),
                         "POST",
-                        Integer.toString(status),
+                        Integer.toString(status == 0 ? NO_ANSWER : status),
                         Duration.ofNanos(executors.nanoTime() - began),
-                        received.get(),
-                        sent.get())
+                        receivedBytes,
+                        sentBytes)
                 .in(span, arguments < 0 ? "" : command.substring(arguments + 1));
         listeners.forEach(listener -> listener.ended(operation));
     }

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -119,13 +119,13 @@ public final class IpfsHttp
     private final Guards guards;
     private final InformerTicks ticks;
     private final Executors executors;
-    /** One for each client, which stops it when it ends. */
-    private final Supplier<SslContextFactory.Client> tls;
+    private final Supplier<SSLContext> tls;
 
     private final Supplier<Optional<String>> authorization;
     private final Workers pinners;
     private final Workers callers;
     private final Workers putters;
+    private final Workers uploads;
     /** Apart from the other calls, because a lookup can take a minute. */
     private final Workers nameCallers;
 
@@ -175,20 +175,13 @@ public final class IpfsHttp
                 () -> trusting(System.getenv()));
     }
 
-    /** For nodes that other programs on this machine trust; authorities are read when it is started. */
-    static SslContextFactory.Client trusting(Map<String, String> environment) {
-        return new SslContextFactory.Client() {
-            @Override
-            protected void doStart() throws Exception {
-                try {
-                    setSslContext(SystemTrust.context(environment));
-                } catch (GeneralSecurityException e) {
-                    throw new ClusterException(
-                            ErrorCode.INTERNAL, "Java's trust store cannot be read: " + e.getMessage(), e);
-                }
-                super.doStart();
-            }
-        };
+    /** Trusts the authorities that other programs on this machine trust. */
+    static SSLContext trusting(Map<String, String> environment) {
+        try {
+            return SystemTrust.context(environment);
+        } catch (GeneralSecurityException e) {
+            throw new ClusterException(ErrorCode.INTERNAL, "Java's trust store cannot be read: " + e.getMessage(), e);
+        }
     }
 
     IpfsHttp(
@@ -196,7 +189,7 @@ public final class IpfsHttp
             Map<String, Object> properties,
             Executors executors,
             Supplier<Optional<String>> authorization,
-            Supplier<SslContextFactory.Client> tls) {
+            Supplier<SSLContext> tls) {
         IpfsHttpSettings settings = IpfsHttpSettings.of(properties);
         this.executors = executors;
         this.authorization = authorization;
@@ -210,6 +203,7 @@ public final class IpfsHttp
         callers = executors.workers("ipfsconnector.ipfshttp", CALL_THREADS, WAITING_CALLS);
         // no queue: adds that wait for each other's turn at several peers would wait for ever
         putters = executors.workers("ipfsconnector.ipfshttp.put", PUT_THREADS, 0);
+        uploads = executors.workers("ipfsconnector.ipfshttp.upload", PUT_THREADS, WAITING_CALLS);
         nameCallers = executors.workers("ipfsconnector.ipfshttp.names", NAME_THREADS, WAITING_NAMES);
         Optional<String> header = authorization.get().flatMap(Authorization::header);
         calls = calls(settings, header, open(settings, header));
@@ -219,15 +213,13 @@ public final class IpfsHttp
             BundleContext context,
             Map<String, Object> properties,
             Executors executors,
-            Optional<String> authorization,
-            SslContextFactory.Client tls) {
-        this(context, properties, executors, () -> authorization, () -> tls);
+            Optional<String> authorization) {
+        this(context, properties, executors, () -> authorization, () -> trusting(Map.of()));
     }
 
     private KuboRpc open(IpfsHttpSettings settings, Optional<String> header) {
         RpcEndpoint endpoint = RpcEndpoint.of(settings.node());
-        Gate gate = new Gate(endpoint.toString(), timers);
-        return KuboRpc.open(endpoint, header, gate, executors, tls.get(), () -> listeners);
+        return new KuboRpc(new KuboConnections(endpoint, header, tls, uploads), timers, executors, () -> listeners);
     }
 
     private Calls calls(IpfsHttpSettings settings, Optional<String> header, KuboRpc rpc) {
@@ -265,6 +257,7 @@ public final class IpfsHttp
         pinners.close();
         callers.close();
         putters.close();
+        uploads.close();
         nameCallers.close();
         calls.rpc.close();
         parts.close();

@@ -14,66 +14,41 @@
 package org.pinion.ipfsconnector.ipfshttp;
 
 import java.io.ByteArrayInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
-import java.net.UnknownHostException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Objects;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
-import org.eclipse.jetty.client.HttpClient;
-import org.eclipse.jetty.client.Request;
-import org.eclipse.jetty.client.Response;
-import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpMethod;
-import org.eclipse.jetty.http.HttpScheme;
-import org.eclipse.jetty.io.ClientConnector;
-import org.eclipse.jetty.io.Transport;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.eclipse.jetty.util.thread.Invocable.InvocationType;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsconnector.RpcEndpoint;
 import org.pinion.spi.observations.OperationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kubo's RPC API over a bounded pool of connections, behind a {@link Gate}. Calls block: worker threads only.
+ * Kubo's RPC API behind a {@link Gate}. Calls block: worker threads only.
  *
  * @spec https://docs.ipfs.tech/reference/kubo/rpc/
  */
 final class KuboRpc implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.ipfshttp");
     private static final String PREFIX = "/api/v0/";
-    private static final String STREAM_ERROR = "X-Stream-Error";
-    private static final int MAX_CONNECTIONS = 256;
-    private static final int MAX_WAITING = 4096;
-    private static final int MAX_THREADS = 16;
+    private static final String STREAM_ERROR = "x-stream-error";
     private static final int MAX_ERROR_BYTES = 64 << 10;
-    private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_OBJECTS = 1000;
-    /** Of an answer that is one object; the peers of a node that knows 50,000 take 10 MB. */
-    private static final int MAX_OBJECT_BYTES = 32 << 20;
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     /** In all; whoever asks whether the node is there waits five seconds at most. */
     private static final Duration RETRY_FOR = Duration.ofSeconds(4);
 
@@ -81,71 +56,25 @@ final class KuboRpc implements AutoCloseable {
     /** Stands for "no limit". */
     private static final Duration FOR_EVER = Duration.ofDays(3650);
 
-    private final HttpClient client;
+    private final KuboConnections connections;
     private final RpcEndpoint endpoint;
-    private final Optional<String> authorization;
+    private final Lane timers;
     private final Gate gate;
     private final Executors executors;
     private final Supplier<List<OperationListener>> listeners;
 
-    private KuboRpc(
-            HttpClient client,
-            RpcEndpoint endpoint,
-            Optional<String> authorization,
-            Gate gate,
+    /** Takes over the connections. The listeners are notified of every request. */
+    KuboRpc(
+            KuboConnections connections,
+            Lane timers,
             Executors executors,
             Supplier<List<OperationListener>> listeners) {
-        this.client = client;
-        this.endpoint = endpoint;
-        this.authorization = authorization;
-        this.gate = gate;
+        this.connections = connections;
+        this.timers = timers;
         this.executors = executors;
         this.listeners = listeners;
-    }
-
-    /**
-     * Starts the client; nothing is connected yet.
-     *
-     * @param authorization header of that name
-     * @param tls whom to trust
-     * @param listeners hear of every request, with what both sides sent
-     */
-    static KuboRpc open(
-            RpcEndpoint endpoint,
-            Optional<String> authorization,
-            Gate gate,
-            Executors executors,
-            SslContextFactory.Client tls,
-            Supplier<List<OperationListener>> listeners) {
-        QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 1);
-        threads.setName("pinion-ipfsconnector.ipfshttp");
-        threads.setDaemon(true);
-        threads.setReservedThreads(0);
-        ClientConnector connector = new ClientConnector();
-        connector.setSelectors(1);
-        connector.setSslContextFactory(tls);
-        if (!endpoint.secure()) {
-            // not started then: Java's TLS and its authorities would be a tenth of a peer's start
-            connector.unmanage(tls);
-        }
-        HttpClientTransportOverHTTP transport = new HttpClientTransportOverHTTP(connector);
-        // what hears answers only hands them on: no other thread needs to be woken for it
-        transport.setInvocationType(InvocationType.NON_BLOCKING);
-        HttpClient client = new HttpClient(transport);
-        client.setName("pinion-ipfsconnector.ipfshttp");
-        client.setExecutor(threads);
-        client.setConnectTimeout(CONNECT_TIMEOUT.toMillis());
-        client.setIdleTimeout(0);
-        client.setFollowRedirects(false);
-        client.setMaxResponseHeadersSize(MAX_HEADER_BYTES);
-        client.setMaxConnectionsPerDestination(MAX_CONNECTIONS);
-        client.setMaxRequestsQueuedPerDestination(MAX_WAITING);
-        try {
-            client.start();
-        } catch (Exception e) { // as declared by the library
-            throw new ClusterException(ErrorCode.INTERNAL, "the HTTP client for the IPFS node did not start: " + e, e);
-        }
-        return new KuboRpc(client, endpoint, authorization, gate, executors, listeners);
+        endpoint = connections.endpoint();
+        gate = new Gate(endpoint.toString(), timers);
     }
 
     /** A command with its arguments, names and values alternating; values are escaped. */
@@ -158,14 +87,14 @@ final class KuboRpc implements AutoCloseable {
         return text.toString();
     }
 
-    /** Starts a call; closing it ends it. */
+    /** Creates a call, which is sent by its first read. Closing it ends it. */
     Call call(String command, Duration timeout) {
-        return new Call(command, timeout, gate.enter(command, limit(timeout)), null, Answer.streamed());
+        return new Call(command, timeout, gate.enter(command, limit(timeout)), null);
     }
 
-    /** Starts a call with a body. */
-    Call call(String command, Duration timeout, Request.Content body) {
-        return new Call(command, timeout, gate.enter(command, limit(timeout)), body, Answer.streamed());
+    /** Creates a call with a body. */
+    Call call(String command, Duration timeout, MultipartBody body) {
+        return new Call(command, timeout, gate.enter(command, limit(timeout)), body);
     }
 
     private static Duration limit(Duration timeout) {
@@ -180,7 +109,7 @@ final class KuboRpc implements AutoCloseable {
     /** The same for who waits so long at most for his turn. */
     private Map<String, Object> object(String command, Duration timeout, Duration patience) {
         Gate.Turn turn = gate.enter(command, patience);
-        try (Call call = new Call(command, timeout, turn, null, Answer.whole(MAX_OBJECT_BYTES))) {
+        try (Call call = new Call(command, timeout, turn, null)) {
             return call.only();
         }
     }
@@ -207,72 +136,60 @@ final class KuboRpc implements AutoCloseable {
     /** One call under way. Reads by one thread; {@link #abort} by any. */
     final class Call implements AutoCloseable {
         private final String command;
-        private final Duration timeout;
         private final Gate.Turn turn;
-        private final Answer answer;
-        private final Request request;
-        private @Nullable InputStream body;
+        private final @Nullable MultipartBody content;
+        private final KuboConnections.Exchange exchange = connections.newExchange();
+        private final @Nullable Cancellable deadline;
+        private @Nullable HeardRequest heard;
         private @Nullable Json json;
-        private boolean complete;
-        private boolean answered;
+        private boolean sent;
+
+        /** The status of the response; 0 before there is one. */
+        private int status;
+
         private volatile @Nullable ClusterException aborted;
 
-        private Call(
-                String command, Duration timeout, Gate.Turn turn, Request.@Nullable Content content, Answer answer) {
+        private Call(String command, Duration timeout, Gate.Turn turn, @Nullable MultipartBody content) {
             this.command = command;
-            this.answer = answer;
-            this.timeout = limit(timeout);
             this.turn = turn;
-            request = client.newRequest(endpoint.host(), endpoint.port())
-                    .scheme((endpoint.secure() ? HttpScheme.HTTPS : HttpScheme.HTTP).asString())
-                    .method(HttpMethod.POST);
-            authorization.ifPresent(value -> request.headers(headers -> headers.put(HttpHeader.AUTHORIZATION, value)));
-            request.path(PREFIX + command); // already escaped
-            String socket = endpoint.socket();
-            if (socket != null) {
-                request.transport(new Transport.TCPUnix(Path.of(socket)));
-            }
-            if (!timeout.isZero()) {
-                request.timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            }
-            if (content != null) {
-                request.body(content);
-            }
+            this.content = content;
             List<OperationListener> hear = listeners.get();
-            if (!hear.isEmpty()) {
-                new HeardRequest(hear, executors, command).follow(request);
-            }
-            request.send(answer.listener());
+            heard = hear.isEmpty() ? null : new HeardRequest(hear, executors, command);
+            deadline = timeout.isZero() ? null : timers.schedule(timeout, () -> expire(timeout));
+        }
+
+        private void expire(Duration timeout) {
+            abort(new ClusterException(
+                    ErrorCode.TIMEOUT,
+                    "the IPFS node at " + endpoint + " did not answer " + command + " within " + timeout.toMillis()
+                            + " ms"));
         }
 
         /** Ends the call from outside; the reader gets {@code why}. */
         void abort(ClusterException why) {
             aborted = why;
-            request.abort(why);
+            exchange.end(String.valueOf(why.getMessage()));
         }
 
         /** The answer's bytes, once the node agreed. */
         InputStream body() {
-            InputStream open = body;
-            if (open != null) {
-                return open;
+            if (sent) {
+                return exchange;
+            }
+            sent = true;
+            Map<String, String> headers = new HashMap<>();
+            if (heard != null) {
+                heard.addTraceHeader(headers);
             }
             try {
-                Response response = answer.head(timeout.toNanos());
-                answered = true;
+                status = exchange.post(PREFIX + command, headers, content);
                 gate.answered();
-                open = answer.body();
-                body = open;
-                if (response.getStatus() != 200) {
-                    throw refused(response.getStatus(), open.readNBytes(MAX_ERROR_BYTES));
+                if (status != 200) {
+                    throw refused(exchange.readNBytes(MAX_ERROR_BYTES));
                 }
-                return open;
-            } catch (ExecutionException e) {
-                throw failed(e.getCause() == null ? e : e.getCause());
-            } catch (TimeoutException | IOException e) {
+                return exchange;
+            } catch (IOException e) {
                 throw failed(e);
-            } catch (InterruptedException e) {
-                throw interrupted(e);
             }
         }
 
@@ -307,24 +224,15 @@ final class KuboRpc implements AutoCloseable {
             }
         }
 
-        /** Looks for a failure that the node told at the end of the answer. */
+        /** Throws the failure in the trailer, if any. The body must have been read to its end. */
         void finish() {
-            try {
-                Response response = answer.end(timeout.toNanos());
-                complete = true;
-                var trailers = response.getTrailers();
-                String late = trailers == null ? null : trailers.get(STREAM_ERROR);
-                if (late != null && !late.isEmpty()) {
-                    throw new KuboException("IPFS error (" + command + "). Code: 200. Message: " + late, late);
-                }
-            } catch (TimeoutException e) {
-                throw failed(e);
-            } catch (InterruptedException e) {
-                throw interrupted(e);
+            String late = exchange.trailer(STREAM_ERROR);
+            if (!late.isEmpty()) {
+                throw new KuboException("IPFS error (" + command + "). Code: 200. Message: " + late, late);
             }
         }
 
-        private ClusterException refused(int status, byte[] answer) {
+        private ClusterException refused(byte[] answer) {
             String message = "";
             try (Json error = new Json(new ByteArrayInputStream(answer))) {
                 Map<String, Object> object = error.next();
@@ -341,17 +249,14 @@ final class KuboRpc implements AutoCloseable {
                     "IPFS request failed (is it running?) (" + command + "). Code " + status + ": " + text, text);
         }
 
-        private ClusterException failed(Throwable failure) {
+        private ClusterException failed(IOException cause) {
             ClusterException reason = aborted;
             if (reason != null) {
                 return reason;
             }
-            Throwable cause = failure;
-            while (cause.getCause() != null && !tells(cause)) {
-                cause = cause.getCause();
-            }
-            if (cause instanceof ClusterException known) {
-                return known;
+            if (Thread.currentThread().isInterrupted()) {
+                return new ClusterException(
+                        ErrorCode.UNAVAILABLE, command + " was cancelled: the peer is stopping", cause);
             }
             if (cause instanceof Json.BadAnswerException) {
                 return new ClusterException(
@@ -360,68 +265,38 @@ final class KuboRpc implements AutoCloseable {
                                 + " parsed: " + cause.getMessage(),
                         cause);
             }
-            if (cause instanceof TimeoutException) {
-                return new ClusterException(
-                        ErrorCode.TIMEOUT,
-                        "the IPFS node at " + endpoint + " did not answer " + command + " within " + timeout.toMillis()
-                                + " ms",
-                        cause);
-            }
-            String what = cause instanceof EOFException ? "the connection was closed" : cause.toString();
-            if (!answered) {
+            String what = Objects.requireNonNullElse(cause.getMessage(), "the connection was closed");
+            if (status == 0) {
                 gate.failed(turn, what);
             }
-            if (!answered && connects(cause)) {
-                String why = cause instanceof UnknownHostException ? "unknown host " : "";
+            if (cause instanceof ConnectException) {
                 return new UnreachableException(
-                        "the IPFS node at " + endpoint + " cannot be reached (" + command + "): " + why
-                                + cause.getMessage() + "; is it running?",
+                        "the IPFS node at " + endpoint + " cannot be reached (" + command + "): " + what
+                                + "; is it running?",
                         cause);
             }
             return new UnreachableException(
                     "the IPFS node at " + endpoint + " aborted " + command + ": " + what, cause);
         }
 
-        private static boolean connects(Throwable cause) {
-            return cause instanceof ConnectException
-                    || cause instanceof SocketTimeoutException
-                    || cause instanceof UnknownHostException
-                    || cause instanceof UnresolvedAddressException
-                    || cause instanceof SSLException;
-        }
-
-        private static boolean tells(Throwable cause) {
-            return cause instanceof ClusterException
-                    || cause instanceof TimeoutException
-                    || cause instanceof Json.BadAnswerException
-                    || connects(cause);
-        }
-
-        private ClusterException interrupted(InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new ClusterException(ErrorCode.UNAVAILABLE, command + " was cancelled: the peer is stopping", e);
-        }
-
         @Override
         public void close() {
             gate.leave(turn);
-            if (!complete) {
-                request.abort(new IOException("the response is no longer needed"));
+            if (deadline != null) {
+                deadline.cancel();
             }
-            try {
-                answer.close();
-            } catch (IOException e) {
-                LOG.debug("closing the response to {}: {}", command, e.toString());
+            exchange.end("the response is no longer needed");
+            HeardRequest unreported = heard;
+            heard = null;
+            if (unreported != null) {
+                unreported.ended(
+                        status, exchange.receivedBytes(), content == null || status == 0 ? 0 : content.length());
             }
         }
     }
 
     @Override
     public void close() {
-        try {
-            client.stop();
-        } catch (Exception e) { // as declared by the library
-            LOG.debug("the HTTP client did not stop cleanly: {}", e.toString());
-        }
+        connections.close();
     }
 }

@@ -13,7 +13,6 @@
  */
 package org.pinion.ipfsconnector.ipfshttp;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +20,6 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
-import org.eclipse.jetty.client.ByteBufferRequestContent;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -97,12 +95,14 @@ final class NameCalls {
 
     private void put(IpnsRecord record, boolean allowOffline) {
         String boundary = UUID.randomUUID().toString();
-        ByteBufferRequestContent body = new ByteBufferRequestContent(
-                "multipart/form-data; boundary=" + boundary,
-                ascii("--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"record\"\r\n"
-                        + "Content-Type: application/octet-stream\r\n\r\n"),
-                ByteBuffer.wrap(record.bytes()),
-                ascii("\r\n--" + boundary + "--\r\n"));
+        MultipartBody body = new MultipartBody(
+                boundary,
+                List.of(
+                        ascii("--" + boundary
+                                + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"record\"\r\n"
+                                + "Content-Type: application/octet-stream\r\n\r\n"),
+                        record.bytes(),
+                        ascii("\r\n--" + boundary + "--\r\n")));
         String command = KuboRpc.command(
                 "routing/put", "arg", key(record.name()), "allow-offline", String.valueOf(allowOffline));
         try (KuboRpc.Call call = rpc.call(command, TIMEOUT, body)) {
@@ -126,7 +126,7 @@ final class NameCalls {
         return IpnsNames.path(name).toString();
     }
 
-    private static ByteBuffer ascii(String text) {
-        return StandardCharsets.US_ASCII.encode(text);
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

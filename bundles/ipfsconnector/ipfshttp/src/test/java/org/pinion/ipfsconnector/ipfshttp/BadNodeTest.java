@@ -19,6 +19,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -126,6 +131,62 @@ class BadNodeTest {
         assertThat(asked.join()).isEqualTo(new RepoStat(7, 8));
         assertThat(ipfs.stat().join()).isEqualTo(new RepoStat(7, 8));
         ipfs.unpin(Cid.parse(CID)).join();
+    }
+
+    @Test
+    void connectionThatTheNodeClosedWhileIdleFailsNoCall() throws IOException {
+        Path socket = folder.resolve("api.sock");
+        section.put("node.multiaddress", "/unix" + socket);
+        restart();
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(socket));
+            for (int i = 0; i < 2; i++) {
+                CompletableFuture<Void> unpinned = ipfs.unpin(Cid.parse(CID));
+                server.configureBlocking(false);
+                SocketChannel accepted = server.accept();
+                while (accepted == null) {
+                    assertThat(unpinned).isNotDone();
+                    Thread.yield();
+                    accepted = server.accept();
+                }
+                try (SocketChannel client = accepted) {
+                    client.read(ByteBuffer.allocate(4096));
+                    client.write(StandardCharsets.US_ASCII.encode("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"));
+                    unpinned.join();
+                }
+            }
+        }
+    }
+
+    @Test
+    void refusalIsReportedWhileTheNodeLeavesTheBodyUnread() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(30_000);
+            section.put("node.multiaddress", "/ip4/127.0.0.1/tcp/" + server.getLocalPort());
+            restart();
+            byte[] data = new byte[8 << 20];
+            CompletableFuture<Void> put =
+                    ipfs.putBlocks(Cursor.of(List.of(new Block(Cid.v1(Cid.RAW, Multihash.sha256(data)), data))));
+            try (var client = server.accept()) {
+                client.getOutputStream()
+                        .write("HTTP/1.1 413 x\r\nContent-Length: 9\r\n\r\ntoo large"
+                                .getBytes(StandardCharsets.US_ASCII));
+                assertThatThrownBy(() -> put.get(30, TimeUnit.SECONDS)).hasMessageContaining("Code 413: too large");
+            }
+        }
+    }
+
+    @Test
+    void stoppingEndsAPinThatWaitsForTheNode() throws InterruptedException {
+        kubo.error(LS, "path '" + CID + "' is not pinned");
+        kubo.on(ADD, new Answer(200, List.of(), "", false));
+        CompletableFuture<Void> pin = pin();
+        while (!kubo.commands().contains(ADD)) {
+            Thread.onSpinWait();
+        }
+        restart();
+        assertThatThrownBy(pin::join).hasMessageContaining("the peer is stopping");
+        assertThat(kubo.left().await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.config.TestSection;
@@ -51,8 +50,7 @@ class CarImportTest {
                 new TestServices().context(),
                 TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", kubo.address())),
                 executors,
-                Optional.empty(),
-                new SslContextFactory.Client());
+                Optional.empty());
     }
 
     @AfterEach

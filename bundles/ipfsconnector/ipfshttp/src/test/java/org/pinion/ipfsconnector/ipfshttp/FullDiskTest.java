@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -75,8 +74,7 @@ class FullDiskTest {
                     new TestServices().context(),
                     TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", kubo.apiAddress())),
                     executors,
-                    Optional.empty(),
-                    new SslContextFactory.Client());
+                    Optional.empty());
             try {
                 assertThat(hasRoom(ipfs)).isTrue();
                 Random random = new Random(1);

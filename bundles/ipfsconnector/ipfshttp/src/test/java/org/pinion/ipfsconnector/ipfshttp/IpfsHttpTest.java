@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,8 +81,7 @@ class IpfsHttpTest {
         if (ipfs != null) {
             ipfs.close();
         }
-        ipfs = new IpfsHttp(
-                new TestServices().context(), section, executors, Optional.empty(), new SslContextFactory.Client());
+        ipfs = new IpfsHttp(new TestServices().context(), section, executors, Optional.empty());
     }
 
     @AfterEach
@@ -159,6 +157,17 @@ class IpfsHttpTest {
         kubo.on(ADD, "{\"Progress\":1}", "{\"Progress\":5}", "{\"Pins\":[\"" + CID + "\"]}");
         ipfs.pin(pin(CID)).join();
         assertThat(kubo.commands()).containsExactly(LS, ADD);
+    }
+
+    @Test
+    void pinsTakeTwoRequestsEachAndShareOneConnection() {
+        kubo.error(LS, NOT_PINNED);
+        kubo.on(ADD, "{\"Pins\":[\"" + CID + "\"]}");
+        for (int i = 0; i < 3; i++) {
+            ipfs.pin(pin(CID)).join();
+        }
+        assertThat(kubo.commands()).hasSize(6);
+        assertThat(kubo.connections()).isEqualTo(1);
     }
 
     @Test

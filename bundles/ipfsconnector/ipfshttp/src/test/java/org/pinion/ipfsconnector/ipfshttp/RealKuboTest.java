@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,8 +92,7 @@ class RealKuboTest {
                 services.context(),
                 TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", api, "pin.timeout", "1s")),
                 executors,
-                Optional.empty(),
-                new SslContextFactory.Client());
+                Optional.empty());
     }
 
     private ProcessBuilder command(String... arguments) {
@@ -286,8 +284,7 @@ class RealKuboTest {
                 services.context(),
                 TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", api)),
                 executors,
-                Optional.empty(),
-                new SslContextFactory.Client());
+                Optional.empty());
         try {
             patient.putBlocks(Cursor.of(List.of(root))).join();
             CompletableFuture<Void> pinned = patient.pin(Pin.of(root.cid(), PinOptions.NONE));

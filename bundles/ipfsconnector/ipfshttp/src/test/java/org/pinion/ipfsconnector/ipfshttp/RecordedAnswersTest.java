@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,8 +57,7 @@ class RecordedAnswersTest {
                 new TestServices().context(),
                 TestSection.of("ipfs_connector.ipfshttp", Map.of("node.multiaddress", kubo.address())),
                 executors,
-                Optional.empty(),
-                new SslContextFactory.Client());
+                Optional.empty());
     }
 
     @AfterEach

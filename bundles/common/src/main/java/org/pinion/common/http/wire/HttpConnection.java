@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.http;
+package org.pinion.common.http.wire;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -127,6 +127,15 @@ public final class HttpConnection implements AutoCloseable {
     /** Whether the next request may use this connection: the answer was read to its end. */
     boolean isReusable() {
         return reusable;
+    }
+
+    /** Whether the server is known to have closed this idle connection, or has sent bytes that belong to no request. */
+    public boolean isStale() {
+        try {
+            return in.available() > 0 || channel.isStale();
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Reads the head of the answer; interim answers are skipped. */

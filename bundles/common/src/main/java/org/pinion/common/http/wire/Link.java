@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.http;
+package org.pinion.common.http.wire;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +44,11 @@ public interface Link {
     /** Whether a second request may follow the first. */
     default boolean keepsAlive() {
         return true;
+    }
+
+    /** Whether the server is known to have closed this idle link. Never blocks. */
+    default boolean isStale() {
+        return false;
     }
 
     /** Closes both directions after a complete exchange. Any thread. */
