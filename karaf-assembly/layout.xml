@@ -23,10 +23,6 @@
     <copy todir="${dist}/etc" overwrite="true">
       <fileset dir="${project.build.directory}/etc" />
     </copy>
-    <!-- Each feature of the profile is installed by itself, so that each can be uninstalled by itself. -->
-    <xslt style="src/main/assembly/boot.xslt" in="../features/target/feature/features.xml" out="${project.build.directory}/boot.txt" force="true" />
-    <loadfile property="boot" srcfile="${project.build.directory}/boot.txt" />
-    <replace file="${dist}/etc/org.apache.karaf.features.cfg" token="featuresBoot = pinion" value="featuresBoot = ${boot}" />
 
     <copy todir="${dist}/system" preservelastmodified="true">
       <fileset dir="${programs}" includes="**/*.jar" />

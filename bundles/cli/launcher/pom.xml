@@ -27,6 +27,10 @@
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

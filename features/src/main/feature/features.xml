@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  One feature for each component (pinion-<type>-<implementation>) and for each third-party library, and the profiles
-  `pinion`, `pinion-minimal` and `pinion-follower`. The distribution boots the features that `pinion` lists one by one, so
-  that each can be uninstalled by itself.
+  One feature for each component (pinion-<type>-<implementation>) and for each third-party library, and the groups and
+  profiles, which only list other features. The distribution boots the features that a peer's configuration chooses one by one,
+  so that each can be uninstalled by itself. ./pinion pages derives the table of FeatureCatalog from this file.
 
   A feature depends on the features that provide the mandatory services of its bundles, not on components that can be
   swapped. The build verifies that each feature resolves alone. Every feature has a description, which feature:list shows.
@@ -505,95 +505,125 @@
     <bundle start-level="90">mvn:org.pinion/org.pinion.cli.shell/${project.version}</bundle>
   </feature>
 
-  <!-- profiles -->
-  <feature name="pinion-minimal" description="A cluster peer with CRDT consensus, the embedded IPFS node and the REST API" version="${project.version}">
-    <feature>pinion-exec</feature>
-    <feature>pinion-config</feature>
-    <feature>pinion-supervision</feature>
-    <feature>pinion-datastore-rocksdb</feature>
-    <feature>pinion-libp2p-host</feature>
-    <feature>pinion-libp2p-gossipsub</feature>
-    <feature>pinion-libp2p-bitswap</feature>
-    <feature>pinion-rpc</feature>
-    <feature>pinion-state</feature>
-    <feature>pinion-consensus-crdt</feature>
-    <feature>pinion-pintracker-stateless</feature>
-    <feature>pinion-monitor-pubsubmon</feature>
-    <feature>pinion-informer-disk</feature>
-    <feature>pinion-informer-pinqueue</feature>
-    <feature>pinion-informer-tags</feature>
-    <feature>pinion-allocator-balanced</feature>
-    <feature>pinion-ipfsconnector-embedded</feature>
-    <feature>pinion-adder</feature>
-    <feature>pinion-cluster</feature>
-    <feature>pinion-api-server</feature>
-    <feature>pinion-api-restapi</feature>
-  </feature>
-
-  <feature name="pinion-follower" description="A follower peer with the embedded IPFS node or Kubo" version="${project.version}">
-    <feature>pinion-minimal</feature>
-    <feature>pinion-libp2p-kad</feature>
-    <feature>pinion-libp2p-mdns</feature>
-    <feature>pinion-ipfsconnector-ipfshttp</feature>
-  </feature>
-
-  <!-- what `ipfs-cluster-service daemon` runs -->
-  <feature name="pinion" description="A cluster peer with every component" version="${project.version}">
-    <feature>pinion-exec</feature>
-    <feature>pinion-config</feature>
-    <feature>pinion-supervision</feature>
-    <feature>pinion-datastore-rocksdb</feature>
-    <feature>pinion-datastore-mvstore</feature>
-    <feature>pinion-libp2p-host</feature>
-    <feature>pinion-libp2p-gossipsub</feature>
-    <feature>pinion-libp2p-bitswap</feature>
-    <feature>pinion-libp2p-kad</feature>
-    <feature>pinion-libp2p-mdns</feature>
-    <feature>pinion-rpc</feature>
-    <feature>pinion-state</feature>
-    <feature>pinion-consensus-crdt</feature>
-    <feature>pinion-consensus-raft</feature>
-    <feature>pinion-pintracker-stateless</feature>
-    <feature>pinion-pintracker-map</feature>
-    <feature>pinion-monitor-pubsubmon</feature>
-    <feature>pinion-informer-disk</feature>
-    <feature>pinion-informer-numpin</feature>
-    <feature>pinion-informer-pinqueue</feature>
-    <feature>pinion-informer-tags</feature>
-    <feature>pinion-allocator-balanced</feature>
-    <feature>pinion-ipfsconnector-ipfshttp</feature>
-    <feature>pinion-ipfsconnector-embedded</feature>
-    <feature>pinion-adder</feature>
-    <feature>pinion-cluster</feature>
-    <feature>pinion-api-server</feature>
-    <feature>pinion-api-restapi</feature>
-    <feature>pinion-api-pinsvcapi</feature>
-    <feature>pinion-api-webui</feature>
-    <feature>pinion-api-kuborpc</feature>
-    <feature>pinion-api-ipfsproxy</feature>
-    <feature>pinion-observations-metrics</feature>
-    <feature>pinion-observations-tracing</feature>
-    <feature>pinion-cli-shell</feature>
-    <feature>pinion-api-gateway</feature>
-    <feature>pinion-maintenance-placement</feature>
-    <feature>pinion-maintenance-sizes</feature>
+  <!-- groups -->
+  <feature name="pinion-self-healing" description="Group: repair, rebalancing, placement rules, sizes, scrubbing, the trash and failed pins" version="${project.version}">
     <feature>pinion-maintenance-repair</feature>
     <feature>pinion-maintenance-rebalance</feature>
+    <feature>pinion-maintenance-placement</feature>
+    <feature>pinion-maintenance-sizes</feature>
     <feature>pinion-maintenance-scrub</feature>
     <feature>pinion-maintenance-trash</feature>
     <feature>pinion-maintenance-failures</feature>
-    <feature>pinion-policy</feature>
-    <feature>pinion-api-content</feature>
-    <feature>pinion-invitations</feature>
+  </feature>
+  <feature name="pinion-users" description="Group: tokens, OpenID Connect, pin requests, quotas and the audit log" version="${project.version}">
     <feature>pinion-access-users</feature>
     <feature>pinion-access-oidc</feature>
     <feature>pinion-access-requests</feature>
     <feature>pinion-access-audit</feature>
-    <feature>pinion-access-keyring</feature>
-    <feature>pinion-webhooks</feature>
-    <feature>pinion-names-resolver</feature>
+  </feature>
+  <feature name="pinion-publishing" description="Group: published and followed names" version="${project.version}">
     <feature>pinion-names-publisher</feature>
+  </feature>
+  <feature name="pinion-gateway" description="Group: the gateway, the Kubo RPC API, reading content and resolving names" version="${project.version}">
+    <feature>pinion-api-gateway</feature>
+    <feature>pinion-api-kuborpc</feature>
+    <feature>pinion-api-content</feature>
+    <feature>pinion-names-resolver</feature>
+  </feature>
+  <feature name="pinion-console" description="Group: the web console" version="${project.version}">
+    <feature>pinion-api-webui</feature>
+  </feature>
+  <feature name="pinion-observations" description="Group: metrics, tracing and webhooks" version="${project.version}">
+    <feature>pinion-observations-metrics</feature>
+    <feature>pinion-observations-tracing</feature>
+    <feature>pinion-webhooks</feature>
+  </feature>
+  <feature name="pinion-administration" description="Group: the cluster policy, invitations, secret rotation, denylists and ACME certificates" version="${project.version}">
+    <feature>pinion-policy</feature>
+    <feature>pinion-invitations</feature>
+    <feature>pinion-access-keyring</feature>
     <feature>pinion-denylist</feature>
     <feature>pinion-api-acme</feature>
+  </feature>
+
+  <!-- profiles -->
+  <feature name="pinion-minimal" description="Profile: CRDT consensus, the embedded IPFS node, the REST API and the shell" version="${project.version}">
+    <feature>pinion-exec</feature>
+    <feature>pinion-config</feature>
+    <feature>pinion-supervision</feature>
+    <feature>pinion-datastore-rocksdb</feature>
+    <feature>pinion-libp2p-host</feature>
+    <feature>pinion-libp2p-gossipsub</feature>
+    <feature>pinion-libp2p-bitswap</feature>
+    <feature>pinion-rpc</feature>
+    <feature>pinion-state</feature>
+    <feature>pinion-consensus-crdt</feature>
+    <feature>pinion-pintracker-stateless</feature>
+    <feature>pinion-pintracker-map</feature>
+    <feature>pinion-monitor-pubsubmon</feature>
+    <feature>pinion-informer-disk</feature>
+    <feature>pinion-informer-pinqueue</feature>
+    <feature>pinion-informer-tags</feature>
+    <feature>pinion-allocator-balanced</feature>
+    <feature>pinion-adder</feature>
+    <feature>pinion-cluster</feature>
+    <feature>pinion-api-server</feature>
+    <feature>pinion-api-restapi</feature>
+    <feature>pinion-cli-shell</feature>
+    <feature>pinion-libp2p-kad</feature>
+    <feature>pinion-ipfsconnector-embedded</feature>
+  </feature>
+  <feature name="pinion-follower" description="Profile: a follower with the embedded IPFS node or Kubo" version="${project.version}">
+    <feature>pinion-minimal</feature>
+    <feature>pinion-libp2p-mdns</feature>
+    <feature>pinion-ipfsconnector-ipfshttp</feature>
+    <feature>pinion-names-resolver</feature>
+    <feature>pinion-denylist</feature>
+  </feature>
+  <feature name="pinion-classic" description="Profile: what IPFS Cluster has, and the shell" version="${project.version}">
+    <feature>pinion-exec</feature>
+    <feature>pinion-config</feature>
+    <feature>pinion-supervision</feature>
+    <feature>pinion-datastore-rocksdb</feature>
+    <feature>pinion-libp2p-host</feature>
+    <feature>pinion-libp2p-gossipsub</feature>
+    <feature>pinion-libp2p-bitswap</feature>
+    <feature>pinion-rpc</feature>
+    <feature>pinion-state</feature>
+    <feature>pinion-consensus-crdt</feature>
+    <feature>pinion-pintracker-stateless</feature>
+    <feature>pinion-pintracker-map</feature>
+    <feature>pinion-monitor-pubsubmon</feature>
+    <feature>pinion-informer-disk</feature>
+    <feature>pinion-informer-pinqueue</feature>
+    <feature>pinion-informer-tags</feature>
+    <feature>pinion-allocator-balanced</feature>
+    <feature>pinion-adder</feature>
+    <feature>pinion-cluster</feature>
+    <feature>pinion-api-server</feature>
+    <feature>pinion-api-restapi</feature>
+    <feature>pinion-cli-shell</feature>
+    <feature>pinion-libp2p-kad</feature>
+    <feature>pinion-libp2p-mdns</feature>
+    <feature>pinion-consensus-raft</feature>
+    <feature>pinion-informer-numpin</feature>
+    <feature>pinion-ipfsconnector-ipfshttp</feature>
+    <feature>pinion-api-ipfsproxy</feature>
+    <feature>pinion-api-pinsvcapi</feature>
+    <feature>pinion-maintenance-repair</feature>
+    <feature>pinion-observations-metrics</feature>
+    <feature>pinion-observations-tracing</feature>
+  </feature>
+  <feature name="pinion" description="Profile: every component" version="${project.version}">
+    <feature>pinion-classic</feature>
+    <feature>pinion-datastore-mvstore</feature>
+    <feature>pinion-ipfsconnector-embedded</feature>
+    <feature>pinion-self-healing</feature>
+    <feature>pinion-users</feature>
+    <feature>pinion-publishing</feature>
+    <feature>pinion-gateway</feature>
+    <feature>pinion-console</feature>
+    <feature>pinion-observations</feature>
+    <feature>pinion-administration</feature>
   </feature>
 </features>

@@ -44,4 +44,9 @@ public final class ApiException extends RuntimeException {
     public boolean isUnknownRoute() {
         return code == 404 && String.valueOf(getMessage()).matches("(404 page )?not found");
     }
+
+    /** Whether the route belongs to a feature that the peer has not installed. The message names that feature. */
+    public boolean isAbsentFeature() {
+        return code == 404 && String.valueOf(getMessage()).startsWith("this request needs the feature ");
+    }
 }

@@ -33,6 +33,9 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.common.features.FeatureCatalog;
+import org.pinion.common.features.FeatureChoice;
+import org.pinion.common.features.FeatureSettings;
 import org.pinion.config.discovery.BundleSchemas;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PendingJoin;
@@ -43,11 +46,13 @@ import org.pinion.config.live.ConfigAdminListener;
 import org.pinion.config.live.ConfigLog;
 import org.pinion.config.live.FrameworkComponentWatch;
 import org.pinion.config.live.RunningConfig;
+import org.pinion.config.live.RunningFeatures;
 import org.pinion.config.live.RunningPolicy;
 import org.pinion.config.live.SectionPublisher;
 import org.pinion.config.live.ServiceFileSecrets;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.FeatureSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.view.FollowerTemplateBuilder;
 import org.pinion.config.view.SchemaCatalog;
@@ -105,7 +110,10 @@ public final class PeerConfiguration {
         Map<String, String> environment = System.getenv();
         BundleSchemas declared = new BundleSchemas(context, Path.of(folder));
         LoadedConfig loaded = LoadedConfig.of(Path.of(folder), environment, flags, declared.schema());
-        ConfigRevision first = ConfigRevision.first(loaded, flags);
+        // In a stock Karaf, any feature may be installed whatever the settings say.
+        boolean managesFeatures = context.getProperty(FeatureCatalog.BOOT_PROPERTY) != null;
+        ConfigRevision first =
+                ConfigRevision.first(loaded, flags, managesFeatures ? null : new FeatureSelection(FeatureChoice.ALL));
         faults.addAll(loaded.faults());
         loaded.notes().forEach(events::note);
         IdentityFile identity = loaded.identity();
@@ -129,6 +137,9 @@ public final class PeerConfiguration {
         registrations.add(context.registerService(Secrets.class, secrets, null));
         registrations.add(context.registerService(PolicySettings.class, new RunningPolicy(started, targets), null));
         started.start();
+        if (managesFeatures) {
+            registrations.add(context.registerService(FeatureSettings.class, new RunningFeatures(started), null));
+        }
         schemas = declared;
         declared.follow(label -> started.current().loaded().has(label), started::schemaChanged);
         SettingsCatalog catalog =

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.pinion.config.check.DatastoreFolderCheck;
 import org.pinion.config.check.GoDatastoreCheck;
 import org.pinion.config.check.UnauthenticatedListeners;
@@ -31,6 +32,8 @@ import org.pinion.config.init.PeerInitializer;
 import org.pinion.config.listeners.BindCheck;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.FeatureFile;
+import org.pinion.config.load.FeatureSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.view.EffectiveSettings;
 import org.pinion.ipld.multiformats.PeerId;
@@ -88,6 +91,15 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
         }
         if (loaded.faults().isEmpty() && flags.containsKey(DaemonFlags.DAEMON)) {
             loaded.faults().addAll(UnsupportedListenAddresses.faults(loaded, selection));
+            for (String label : new TreeSet<>(selection.needed().keySet())) {
+                if (selection.features().lacks(label)) {
+                    loaded.faults()
+                            .add(loaded.origin() + ": cluster.features leaves out "
+                                    + FeatureSelection.featureOf(label).orElseThrow()
+                                    + " or a feature that it depends on, but the peer cannot start without " + label
+                                    + "; delete that entry");
+                }
+            }
         }
         boolean isFine = loaded.faults().isEmpty();
         if (isFine && flags.containsKey(DaemonFlags.DAEMON)) {
@@ -95,7 +107,24 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
             UnsupportedListenAddresses.warnings(loaded, selection).forEach(line -> notes.add("warning: " + line));
         }
         return new Reading(
-                loaded.faults(), notes, selection.listeners(), isFine ? store : Optional.empty(), selection.needed());
+                loaded.faults(),
+                notes,
+                selection.listeners(),
+                isFine ? store : Optional.empty(),
+                selection.needed(),
+                selection.features().installed());
+    }
+
+    @Override
+    public void changeFeatures(
+            Path folder, Map<String, String> environment, Map<String, String> flags, List<String> entries)
+            throws IOException {
+        DaemonFlags daemon = DaemonFlags.of(flags::get);
+        LoadedConfig loaded = LoadedConfig.of(folder, environment, daemon);
+        FeatureFile file = new FeatureFile(loaded, daemon);
+        file.write(file.stored(ComponentSelection.of(loaded, daemon).features().choice())
+                .with(entries)
+                .entries());
     }
 
     @Override

@@ -37,6 +37,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.pinion.common.features.FeatureCatalog;
 import org.pinion.spi.cluster.Components;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.HttpListening;
@@ -255,7 +256,10 @@ public final class ComponentList implements Components {
                         -1,
                         State.WAITING,
                         Instant.EPOCH,
-                        "no bundle provides it"));
+                        "no bundle provides it"
+                                + FeatureCatalog.ofBundle(section.pid())
+                                        .map("; it belongs to the feature "::concat)
+                                        .orElse("")));
             }
         }
         return rows;

@@ -75,7 +75,8 @@ public final class UnauthenticatedListeners {
     public static List<Finding> of(LoadedConfig loaded, ComponentSelection selection, boolean hasUsers) {
         boolean inUse = hasUsers || selection.configuresAuthenticator();
         List<ActiveSection> writable = selection.active().values().stream()
-                .filter(section -> WRITABLE.contains(section.label()))
+                .filter(section -> WRITABLE.contains(section.label())
+                        && !selection.features().lacks(section.label()))
                 .toList();
         boolean besideProtected = inUse || writable.stream().anyMatch(section -> isProtected(section, false));
         List<Finding> findings = new ArrayList<>();

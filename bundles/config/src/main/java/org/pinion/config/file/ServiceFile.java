@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,10 @@ import org.pinion.spi.config.TextFile;
 public final class ServiceFile {
     public static final String FILE = "service.json";
     public static final int MAX_BYTES = 16 * 1024 * 1024;
+
+    /** The keys of {@code cluster} that choose the features. Beside {@code source}, they override the fetched ones. */
+    public static final List<String> FEATURE_KEYS = List.of("profile", "features");
+
     private static final Duration FETCHING = Duration.ofMinutes(2);
 
     private ServiceFile() {}
@@ -66,7 +71,11 @@ public final class ServiceFile {
             throw new IllegalArgumentException(
                     file + ": source = " + source + ": a sourced configuration cannot point to another source");
         }
-        return new Raw(fetched, source);
+        ConfigDocument merged = ConfigDocument.copyOf(fetched);
+        if (json.get("cluster") instanceof Map<?, ?> own) {
+            FEATURE_KEYS.stream().filter(own::containsKey).forEach(key -> merged.set("cluster", key, own.get(key)));
+        }
+        return new Raw(merged.json(), source);
     }
 
     /** Downloads the text at a URL. */

@@ -89,6 +89,9 @@ public final class FollowerConfig {
     public static ServiceFile.Raw applyOverrides(
             ServiceFile.Raw template, Path folder, Map<String, String> environment, Schema schema) throws IOException {
         ConfigDocument document = ConfigDocument.copyOf(template.json());
+        if (template.isFetched(folder) && document.section("cluster") != null) {
+            ServiceFile.FEATURE_KEYS.forEach(key -> document.set("cluster", key, null));
+        }
         Path local = folder.resolve(PeerPaths.FOLLOWER_OVERRIDES);
         if (Files.exists(local)) {
             ServiceFile.parse(local).forEach((type, value) -> {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.features.FeatureChoice;
 import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
@@ -39,6 +40,7 @@ import org.pinion.config.identity.IdentityFile;
 import org.pinion.config.listeners.FreePortFinder;
 import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.load.ClusterSettingsReader;
+import org.pinion.config.load.FeatureSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ClusterSecretHex;
 import org.pinion.config.schema.EnvironmentReader;
@@ -89,7 +91,7 @@ public final class PeerInitializer {
     /** All three files with a whole configuration. */
     public InitResult createAll() throws IOException {
         prepare();
-        noteIgnoredVariables();
+        keepSectionsOfFeatures();
         IdentityFile identity = write(toJson());
         writePeerstore();
         if (get("cluster").bool("closed_until_joined")) {
@@ -104,7 +106,7 @@ public final class PeerInitializer {
         invited = true;
         prepare();
         new TemplateMerge(folder, schema, options, sections, lines).apply(template);
-        noteIgnoredVariables();
+        keepSectionsOfFeatures();
         writePeerstore();
         firstStart.invited(template.authentication());
         if (options.consensus().equals("raft")) {
@@ -116,10 +118,41 @@ public final class PeerInitializer {
         return new InitResult(write(toJson()).id(), lines);
     }
 
-    private void noteIgnoredVariables() {
+    private FeatureSelection features() {
+        List<String> faults = new ArrayList<>();
+        FeatureChoice choice = FeatureSelection.read(get("cluster"), sections.keySet(), "choosing features", faults);
+        if (!faults.isEmpty()) {
+            throw bad(String.join("\n", faults));
+        }
+        return new FeatureSelection(choice);
+    }
+
+    /** The keys that choose the features, for a file that has no other settings. */
+    private ConfigDocument featureKeys() {
+        ConfigDocument document = ConfigDocument.copyOf(Map.of());
+        Map<String, @Nullable Object> cluster = Schema.CLUSTER.toJson(get("cluster"), false);
+        ServiceFile.FEATURE_KEYS.stream()
+                .filter(cluster::containsKey)
+                .forEach(key -> document.set("cluster", key, cluster.get(key)));
+        return document;
+    }
+
+    /** A section that the environment adds stays, with a warning: dropping an initial token would leave the APIs open. */
+    private void keepSectionsOfFeatures() {
+        FeatureSelection features = features();
         List<String> notes = new ArrayList<>();
-        new EnvironmentReader(options.environment(), folder, List.of(), notes)
-                .noteIgnored(schema, sections::containsKey);
+        EnvironmentReader reader = new EnvironmentReader(options.environment(), folder, List.of(), notes);
+        sections.keySet()
+                .removeIf(label -> features.lacks(label)
+                        && Schema.MANY.contains(schema.get(label).type())
+                        && !reader.adds(schema.get(label)));
+        if (sections.containsKey(EMBEDDED) && features.lacks("api.kuborpc")) {
+            sections.remove("api.ipfsproxy"); // it would have no node to forward to
+        }
+        sections.keySet()
+                .forEach(label ->
+                        features.advice(label).ifPresent(advice -> notes.add(EnvironmentReader.WARNING + advice)));
+        reader.noteIgnored(schema, sections::containsKey, features::advice);
         notes.stream()
                 .filter(note -> note.startsWith(EnvironmentReader.WARNING))
                 .forEach(lines::add);
@@ -141,8 +174,13 @@ public final class PeerInitializer {
     /** A configuration that only names its source. */
     public InitResult source(String url) throws IOException {
         prepare();
+        return writeSource(url, featureKeys().json());
+    }
+
+    private InitResult writeSource(String url, Map<String, @Nullable Object> own) throws IOException {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("source", url);
+        json.putAll(own);
         IdentityFile identity = write(json);
         // The fetched configuration may set closed_until_joined.
         firstStart.founder(identity.id());
@@ -156,8 +194,9 @@ public final class PeerInitializer {
      * @return notes for the user
      */
     public List<String> follower(String url, String share) throws IOException {
-        source(url);
-        ConfigDocument local = ConfigDocument.copyOf(Map.of());
+        prepare();
+        writeSource(url, Map.of());
+        ConfigDocument local = featureKeys();
         List<String> notes = new ArrayList<>();
         if (!share.isEmpty()) {
             local.set("cluster", "follower_share", share);
@@ -193,6 +232,7 @@ public final class PeerInitializer {
             randomPorts();
         }
         applyEnvironment();
+        features();
         publicNetwork();
         secret();
         peers();
@@ -245,8 +285,11 @@ public final class PeerInitializer {
                         crdt || isMvStore() ? Stream.of("datastore." + options.datastore()) : Stream.<String>empty())
                 .flatMap(labels -> labels)
                 .forEach(label -> sections.put(label, defaults(label)));
+        String profile = options.environment().getOrDefault("CLUSTER_PROFILE", "");
+        get("cluster").set("follower_mode", profile.equals("follower"));
         if (embedded || invited) {
-            applyEmbeddedDefaults(embedded);
+            // Without a section, repair repins as IPFS Cluster does.
+            applyEmbeddedDefaults(embedded && !profile.equals("classic"));
         }
         if (embedded) {
             get(EMBEDDED).set("listen_multiaddresses", ListenAddresses.EMBEDDED_NODE);

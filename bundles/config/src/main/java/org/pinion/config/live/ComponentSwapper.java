@@ -63,6 +63,9 @@ final class ComponentSwapper {
         String pid = Schema.pid(type, name);
         List<String> pids = components.pids();
         if (!pids.contains(pid)) {
+            running.selection().features().advice(type + "." + name).ifPresent(advice -> {
+                throw invalid(advice);
+            });
             String prefix = "org.pinion." + type.replace("_", "") + ".";
             List<String> installed = pids.stream()
                     .filter(other -> other.startsWith(prefix))

@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.features.FeatureChoice;
 import org.pinion.config.check.UnauthenticatedListeners;
 import org.pinion.config.check.UnauthenticatedListeners.Finding;
 import org.pinion.config.file.ConfigDocument;
@@ -38,6 +39,8 @@ import org.pinion.config.load.ClusterSettingsReader;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.ConfigRevision.Change;
 import org.pinion.config.load.DaemonFlags;
+import org.pinion.config.load.FeatureFile;
+import org.pinion.config.load.FeatureSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.policy.LocalEdit;
 import org.pinion.config.policy.PolicyLayer;
@@ -394,6 +397,30 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         file = stored.json();
         values.forEach(next.loaded().values(label)::set);
         running = next;
+    }
+
+    synchronized FeatureFile featureFile() {
+        return new FeatureFile(running.loaded(), flags);
+    }
+
+    /** Writes {@code cluster.features}. Unsaved changes stay unsaved, and edits of the file stay unread. */
+    synchronized void saveFeatures(List<String> entries) throws IOException {
+        featureFile().write(entries);
+        ConfigDocument stored = ConfigDocument.copyOf(file);
+        ConfigDocument document = running.document().copy();
+        stored.set("cluster", "features", entries);
+        document.set("cluster", "features", entries);
+        file = stored.json();
+        running.loaded().values("cluster").set("features", entries);
+        running = new ConfigRevision(document, running.loaded(), running.wanted(), running.selection());
+        useFeatures(running.selection().features().choice());
+    }
+
+    /** Publishes the sections that these features have by default, and withdraws those of the others. */
+    synchronized void useFeatures(FeatureChoice choice) {
+        ConfigRevision next = running.redeclared(flags, new FeatureSelection(choice));
+        requireValid(next);
+        publish(next);
     }
 
     private ServiceFile.Raw readFile(Path path) throws IOException {

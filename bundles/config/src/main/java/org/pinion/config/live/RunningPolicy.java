@@ -83,7 +83,12 @@ public final class RunningPolicy implements PolicySettings {
             changes.putAll(assignment.set(key, value));
             if (section.isWholePolicy() ? !components.pids().contains(section.pid()) : !running.runs(section.label())) {
                 throw new IllegalArgumentException("this peer does not run " + section.label()
-                        + ", so it cannot check the value; use a peer that does");
+                        + ", so it cannot check the value; use a peer that does"
+                        + running.selection()
+                                .features()
+                                .advice(section.label())
+                                .map(". "::concat)
+                                .orElse(""));
             }
             return changes;
         } catch (IllegalArgumentException e) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,10 @@ final class SettingAssignment {
         section = running.loaded().declared().find(label).orElse(null);
         boolean removes = name.equals(label) && text.strip().equals(NULL);
         boolean present = document.section(label) != null;
+        Optional<String> advice = running.selection().features().advice(label);
+        if (advice.isPresent() && !present && !removes && !installed.test(Schema.pid(parts[0], parts[1]))) {
+            throw invalid(advice.get());
+        }
         if (!present && !running.runs(label) && !(removes && section != null)) {
             if (!Schema.TYPES.contains(parts[0]) || !installed.test(Schema.pid(parts[0], parts[1]))) {
                 throw invalid("no section " + label + ", and no installed bundle provides it");
@@ -109,6 +114,9 @@ final class SettingAssignment {
                 .flatMap(name -> after.loaded().policy().source(name).stream())
                 .anyMatch(AppliedPolicy.LOCAL::equals)) {
             reports.add(OVERRIDE_HINT);
+        }
+        if (after.runs(label)) {
+            after.selection().features().advice(label).ifPresent(reports::add);
         }
         reports.addAll(warnings);
         return String.join("; ", reports);

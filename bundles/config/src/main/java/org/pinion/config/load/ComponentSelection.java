@@ -22,9 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.common.features.FeatureChoice;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SettingKey;
@@ -65,7 +68,10 @@ public final class ComponentSelection {
     private List<Listener> listeners = List.of();
     private Map<String, String> needed = Map.of();
 
-    private ComponentSelection(LoadedConfig loaded, DaemonFlags flags) {
+    private @Nullable FeatureSelection features;
+
+    private ComponentSelection(LoadedConfig loaded, DaemonFlags flags, @Nullable FeatureSelection features) {
+        this.features = features;
         this.loaded = loaded;
         this.flags = flags;
         this.faults = loaded.faults();
@@ -73,13 +79,18 @@ public final class ComponentSelection {
 
     /** Selects the components and adds to the faults of {@code loaded}. If there are faults, nothing is active. */
     public static ComponentSelection of(LoadedConfig loaded, DaemonFlags flags) {
-        ComponentSelection selection = new ComponentSelection(loaded, flags);
+        return of(loaded, flags, null);
+    }
+
+    /** Does the same for a peer whose features are settled; with null, the settings choose them. */
+    static ComponentSelection of(LoadedConfig loaded, DaemonFlags flags, @Nullable FeatureSelection features) {
+        ComponentSelection selection = new ComponentSelection(loaded, flags, features);
         if (loaded.isRead()) {
             selection.select();
             selection.listeners = selection.findListeners();
             selection.needed = selection.findNeeded();
             if (selection.faults.isEmpty()) {
-                loaded.environmentReader().noteIgnored(loaded.schema(), selection::uses);
+                loaded.environmentReader().noteIgnored(loaded.schema(), selection::uses, selection.features()::advice);
             }
         }
         if (!selection.faults.isEmpty()) {
@@ -129,13 +140,38 @@ public final class ComponentSelection {
         single("allocator", "allocator.balanced");
         connector();
         addRemainingSections();
+        selectFeatures();
         loaded.schema().sections().stream()
-                .filter(section -> Schema.runsByDefault(section.type(), section.name()))
+                .filter(section -> Schema.runsByDefault(section.type(), section.name())
+                        && !features().lacks(section.label()))
                 .forEach(section -> add(section.label()));
         if (active.values().stream().noneMatch(section -> section.type().equals("informer"))
                 && !loaded.isFaulty("informer")) {
             faults.add(loaded.origin() + ": informer: no component, must be at least one, for example tags"
                     + " (error starting cluster: no informers are passed)");
+        }
+    }
+
+    /** The features that are installed. A section of another feature stays active, so that it applies once that is installed. */
+    public FeatureSelection features() {
+        return features == null ? new FeatureSelection(FeatureChoice.ALL) : features;
+    }
+
+    private void selectFeatures() {
+        List<String> labels = active.values().stream().map(ActiveSection::label).toList();
+        FeatureChoice choice = FeatureSelection.read(loaded.values("cluster"), labels, loaded.origin(), faults);
+        if (features == null && !loaded.isFaulty("cluster")) {
+            features = new FeatureSelection(choice);
+        }
+        Set<String> asked = new LinkedHashSet<>(labels);
+        if (flags.stats()) {
+            asked.add("observations.metrics");
+        }
+        if (flags.tracing()) {
+            asked.add("observations.tracing");
+        }
+        for (String label : asked) {
+            features().advice(label).ifPresent(advice -> loaded.notes().add(EnvironmentReader.WARNING + advice));
         }
     }
 
@@ -356,7 +392,8 @@ public final class ComponentSelection {
             addListeners(listeners, "cluster", loaded.values("cluster").texts("listen_multiaddress"));
         }
         active.values().stream()
-                .filter(section -> !loaded.isFaulty(section.label()))
+                .filter(section ->
+                        !loaded.isFaulty(section.label()) && !features().lacks(section.label()))
                 .forEach(section -> {
                     for (String key : listenerProperties(section.label())) {
                         if (section.properties().get(key) instanceof String[] addresses) {

@@ -67,9 +67,14 @@ public record ConfigRevision(
 
     /** The revision that the peer starts with. */
     public static ConfigRevision first(LoadedConfig loaded, DaemonFlags flags) {
+        return first(loaded, flags, null);
+    }
+
+    /** Does the same with given features; with null, the settings choose them. */
+    public static ConfigRevision first(LoadedConfig loaded, DaemonFlags flags, @Nullable FeatureSelection features) {
         Map<String, SettingValues> wanted = loaded.allValues();
         return new ConfigRevision(
-                ConfigDocument.copyOf(loaded.json()), loaded, wanted, ComponentSelection.of(loaded, flags));
+                ConfigDocument.copyOf(loaded.json()), loaded, wanted, ComponentSelection.of(loaded, flags, features));
     }
 
     /** The revision that would follow this one; it is usable only if it has no {@link #faults()}. */
@@ -83,7 +88,7 @@ public record ConfigRevision(
         if (changed.faults().isEmpty()) {
             keepRestartOnlyValues(changed);
         }
-        ComponentSelection chosen = ComponentSelection.of(changed, flags);
+        ComponentSelection chosen = ComponentSelection.of(changed, flags, selection.features());
         if (changed.faults().isEmpty()) {
             chosen.keep(selection, FIXED);
             changed.faults().addAll(BindCheck.find(chosen.listeners(), selection.listeners()));
@@ -117,10 +122,15 @@ public record ConfigRevision(
      * probed: nobody could act on a refusal, and a listener that cannot open is reported and retried by its component.
      */
     public ConfigRevision redeclared(DaemonFlags flags) {
+        return redeclared(flags, selection.features());
+    }
+
+    /** Does the same for a peer with other features. */
+    public ConfigRevision redeclared(DaemonFlags flags, FeatureSelection features) {
         LoadedConfig changed = loaded.with(new ServiceFile.Raw(document.json(), loaded.origin()));
         Map<String, SettingValues> asked = changed.allValues();
         keepRestartOnlyValues(changed);
-        ComponentSelection chosen = ComponentSelection.of(changed, flags);
+        ComponentSelection chosen = ComponentSelection.of(changed, flags, features);
         chosen.keep(selection, FIXED);
         return new ConfigRevision(document, changed, asked, chosen);
     }

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +52,12 @@ public final class EnvironmentReader {
                 && given(section).stream().anyMatch(name -> isOf(section, name));
     }
 
-    /** Notes the variables that have no effect, because their section is not in use or they are misspelled. */
-    public void noteIgnored(Schema schema, Predicate<String> inUse) {
+    /**
+     * Notes the variables that have no effect, because their section is not in use or they are misspelled.
+     *
+     * @param advice says which feature a section lacks
+     */
+    public void noteIgnored(Schema schema, Predicate<String> inUse, Function<String, Optional<String>> advice) {
         for (Section section : schema.sections()) {
             for (String name : given(section)) {
                 List<Section> readers = schema.sections().stream()
@@ -67,6 +73,9 @@ public final class EnvironmentReader {
                             Schema.MANY.contains(section.type())
                                     ? WARNING + name + " has no effect until you add the section " + section.label()
                                             + " to service.json"
+                                            + advice.apply(section.label())
+                                                    .map("; "::concat)
+                                                    .orElse("")
                                     : name + " has no effect, because this peer does not use " + section.label());
                 }
             }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -75,6 +76,15 @@ public interface ConfigFiles {
      */
     List<String> obstacles(List<Listener> wanted, List<Listener> own);
 
+    /**
+     * Appends entries to {@code cluster.features} of a stopped peer, and changes no other setting.
+     *
+     * @param flags as for {@link #read}
+     * @throws IOException if the file cannot be written, or the environment overrides it
+     */
+    void changeFeatures(Path folder, Map<String, String> environment, Map<String, String> flags, List<String> entries)
+            throws IOException;
+
     /** The peer's id from identity.json. */
     PeerId identity(Path folder, Map<String, String> environment) throws IOException;
 
@@ -115,19 +125,32 @@ public interface ConfigFiles {
      * @param listeners where a daemon would listen, without sections that have faults
      * @param store the datastore of a crdt peer; empty when there is none or there are faults
      * @param components PIDs of the components without which a peer does not start, by the names of their sections
+     * @param features the Karaf features that the peer runs
      */
     record Reading(
             List<String> faults,
             List<String> notes,
             List<Listener> listeners,
             Optional<Store> store,
-            Map<String, String> components) {
+            Map<String, String> components,
+            Set<String> features) {
         /** Copies the collections. */
         public Reading {
             faults = List.copyOf(faults);
             notes = List.copyOf(notes);
             listeners = List.copyOf(listeners);
             components = Map.copyOf(components);
+            features = Set.copyOf(features);
+        }
+
+        /** A reading that says nothing of features. */
+        public Reading(
+                List<String> faults,
+                List<String> notes,
+                List<Listener> listeners,
+                Optional<Store> store,
+                Map<String, String> components) {
+            this(faults, notes, listeners, store, components, Set.of());
         }
 
         /** A reading that says nothing of components. */

@@ -61,7 +61,7 @@ class FeaturesTest {
                             .row("api", "ipfsproxy")
                             .path("reason")
                             .asText())
-                    .isEqualTo("no bundle provides it");
+                    .isEqualTo("no bundle provides it; it belongs to the feature " + FEATURE);
             assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).containsAllEntriesOf(before);
             assertThat(bundles(peer)).isEqualTo(bundles);
             peer.ctl("pin", "add", "bafkqaaa").expectSuccess();

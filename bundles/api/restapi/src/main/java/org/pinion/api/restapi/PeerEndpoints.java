@@ -262,7 +262,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
             }
         }
         return allowed.isEmpty()
-                ? Replies.error(exchange, 404, "not found")
+                ? Replies.error(exchange, 404, Replies.unknownRoute(request.path()))
                 : Replies.error(exchange.header("Allow", String.join(", ", allowed)), 405, "method not allowed");
     }
 

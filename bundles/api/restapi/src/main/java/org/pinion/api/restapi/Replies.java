@@ -19,6 +19,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.features.FeatureCatalog;
+import org.pinion.common.features.FeatureEndpoints;
+import org.pinion.common.features.InstalledFeatures;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
@@ -140,5 +143,13 @@ final class Replies {
             Thread.currentThread().interrupt();
             throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted while sending an answer", e);
         }
+    }
+
+    /** The message for a path that has no route. It names the feature that would serve it, if that is not installed. */
+    static String unknownRoute(String path) {
+        return FeatureEndpoints.ofPath(path)
+                .filter(feature -> InstalledFeatures.lacks(Replies.class, feature))
+                .map(feature -> FeatureCatalog.needs("this request", feature))
+                .orElse("not found");
     }
 }

@@ -141,6 +141,10 @@ public final class RestApi implements HttpApi {
 
     @Override
     public void fail(Exchange exchange, int status, String message) {
-        Replies.error(exchange, status, message);
+        boolean hasNoRoute = status == 404 && message.equals("not found");
+        Replies.error(
+                exchange,
+                status,
+                hasNoRoute ? Replies.unknownRoute(exchange.request().path()) : message);
     }
 }

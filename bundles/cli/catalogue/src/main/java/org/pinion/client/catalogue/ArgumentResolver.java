@@ -102,6 +102,11 @@ record ArgumentResolver(CommandRun call, String doing) {
             if (e.isUnknownRoute() || (mayBeUnknown && e.code() == 404)) {
                 return Optional.empty();
             }
+            if (e.isAbsentFeature()) {
+                throw call.wrong(
+                        doing,
+                        "\"" + text + "\" is not a valid CID or peer ID; to look it up as a name, " + e.getMessage());
+            }
             throw e.code() == 400 || e.code() == 404 ? call.wrong(doing, e.getMessage()) : e;
         }
     }

@@ -115,7 +115,9 @@ final class NameCalls {
 
     /** A peer that has the routes names a command in its own 404. */
     private RuntimeException explained(ApiException e) {
-        return NO_ROUTE.contains(e.code()) && !String.valueOf(e.getMessage()).contains("\"name ")
+        return NO_ROUTE.contains(e.code())
+                        && !e.isAbsentFeature()
+                        && !String.valueOf(e.getMessage()).contains("\"name ")
                 ? call.failed(
                         "",
                         "this peer does not publish names: it is a peer of IPFS Cluster or of an earlier Pinion, or it is still starting")

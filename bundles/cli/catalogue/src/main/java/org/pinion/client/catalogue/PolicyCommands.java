@@ -148,7 +148,7 @@ final class PolicyCommands {
         } catch (IOException e) {
             throw JsonRows.unusable(method + " " + PATH, e);
         } catch (ApiException e) {
-            throw NO_ROUTE.contains(e.code())
+            throw NO_ROUTE.contains(e.code()) && !e.isAbsentFeature()
                     ? call.failed(
                             "",
                             "this peer has no cluster policy: it runs IPFS Cluster, an earlier release, or no bundle org.pinion.policy")

@@ -194,10 +194,10 @@ public final class Ctl {
             return help ? help(command) : run(command, global, Connecting.settings(global, environment), words, true);
         }
         if (!group) {
-            throw peer.unknown(first);
+            throw peer.unknown(List.of(first));
         }
         if (!help && words.size() > 1 && !isHelp(words, 1)) {
-            throw peer.unknown(words.get(1));
+            throw peer.unknown(words.subList(0, 2));
         }
         out.print(
                 Commands.isGroup(first)

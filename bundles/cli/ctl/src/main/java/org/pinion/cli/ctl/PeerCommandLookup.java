@@ -17,6 +17,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
@@ -25,6 +26,8 @@ import org.pinion.client.ClusterClient;
 import org.pinion.client.TerminalText;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+import org.pinion.common.features.FeatureCatalog;
+import org.pinion.common.features.FeatureEndpoints;
 
 /** The commands that the peer's bundles contribute. It is requested only for words that no built-in command has. */
 final class PeerCommandLookup {
@@ -83,8 +86,20 @@ final class PeerCommandLookup {
                 .toList();
     }
 
-    /** The failure for a word that neither this program nor the peer knows. */
-    CtlException unknown(String word) {
+    /** The failure for a command whose last word neither this program nor the peer knows. */
+    CtlException unknown(List<String> words) {
+        String word = words.get(words.size() - 1);
+        String typed = String.join(" ", words);
+        Optional<String> feature = FeatureEndpoints.ofCommand(typed);
+        // A Pinion peer always lists some commands, so an empty list says nothing about features.
+        if (feature.isPresent()
+                && !commands.isEmpty()
+                && commands.stream()
+                        .noneMatch(other ->
+                                FeatureEndpoints.ofCommand(other.path()).equals(feature))) {
+            return new CtlException(
+                    CtlException.NO_SUCH_TOPIC, FeatureCatalog.needs("The command '" + typed + "'", feature.get()));
+        }
         String reason = failure.isEmpty() && INVITATION_WORDS.contains(word) ? NO_INVITATIONS : failure;
         return new CtlException(CtlException.NO_SUCH_TOPIC, "No help topic for '" + word + "'" + reason);
     }

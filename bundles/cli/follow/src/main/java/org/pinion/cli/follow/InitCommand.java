@@ -21,11 +21,13 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.DefaultDatastore;
+import org.pinion.cli.launcher.ProfileFlag;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.Surroundings;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.FollowerFiles;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -58,6 +60,9 @@ final class InitCommand implements Callable<Integer> {
                     "share of the cluster's pins to keep: a number of pins, or a size such as 100GB; all if omitted")
     private String share = "";
 
+    @Mixin
+    private ProfileFlag profile = new ProfileFlag();
+
     @Parameters(paramLabel = "<url>", arity = "0..*")
     private List<String> urls = List.of();
 
@@ -69,13 +74,24 @@ final class InitCommand implements Callable<Integer> {
             parent.surroundings.err().println("Please delete " + cluster.folder() + " if you wish to re-initialize.");
             return 1;
         }
-        make(parent.surroundings, cluster, urls.isEmpty() ? null : urls.get(0), gateway, new Local(ipfs, share));
+        make(
+                parent.surroundings,
+                cluster,
+                urls.isEmpty() ? null : urls.get(0),
+                gateway,
+                new Local(ipfs, share),
+                profile);
         return 0;
     }
 
     /** Writes the files and tells about them. Nothing is fetched. */
     static void make(
-            Surroundings surroundings, FollowedCluster cluster, @Nullable String url, String gateway, Local local)
+            Surroundings surroundings,
+            FollowedCluster cluster,
+            @Nullable String url,
+            String gateway,
+            Local local,
+            ProfileFlag profile)
             throws IOException {
         if (url == null || url.isBlank()) {
             throw new CommandFailed("initializing " + cluster.name()
@@ -92,7 +108,7 @@ final class InitCommand implements Callable<Integer> {
                 false,
                 List.of(),
                 false,
-                surroundings.environment());
+                profile.environment(surroundings));
         String source = local.isEmbedded()
                 ? Source.ofEmbedded(url, gateway, surroundings)
                 : Source.address(url, gateway, surroundings);

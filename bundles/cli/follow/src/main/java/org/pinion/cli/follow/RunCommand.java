@@ -26,6 +26,7 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Daemon;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.NewStoreFlag;
+import org.pinion.cli.launcher.ProfileFlag;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.spi.config.ConfigFiles.Setting;
 import org.pinion.spi.config.FollowerFiles;
@@ -66,6 +67,9 @@ final class RunCommand implements Callable<Integer> {
     private String share = "";
 
     @Mixin
+    private ProfileFlag profile = new ProfileFlag();
+
+    @Mixin
     private NewStoreFlag newStore = new NewStoreFlag();
 
     @Override
@@ -77,7 +81,7 @@ final class RunCommand implements Callable<Integer> {
             out.println("If you wish to re-initialize, simply delete " + cluster.folder());
             out.println();
         } else if (init != null) {
-            InitCommand.make(parent.surroundings, cluster, init, gateway, new Local(ipfs, share));
+            InitCommand.make(parent.surroundings, cluster, init, gateway, new Local(ipfs, share), profile);
         }
         if (parent.isMissing()) {
             return 1;

@@ -53,8 +53,8 @@ public final class Daemon {
     public static int run(Surroundings surroundings, String program, Path folder, Map<String, String> flags)
             throws IOException {
         try (FolderLock lock = FolderLock.take(folder, program)) {
-            Optional<StoreMarker> marker =
-                    check(surroundings, folder, flags).store().map(store -> new StoreMarker(folder, store));
+            Reading reading = check(surroundings, folder, flags);
+            Optional<StoreMarker> marker = reading.store().map(store -> new StoreMarker(folder, store));
             if (marker.isPresent()) {
                 marker.get().check(flags);
             }
@@ -64,7 +64,11 @@ public final class Daemon {
                                 + " before the next start, or an unmounted disk will go unnoticed");
             }
             lock.writePid();
-            return KarafLauncher.run(folder, flags, () -> marker.ifPresent(one -> one.remember(surroundings.err())));
+            return KarafLauncher.run(
+                    folder,
+                    new BootFeatures(folder, reading.features()),
+                    flags,
+                    () -> marker.ifPresent(one -> one.remember(surroundings.err())));
         }
     }
 
@@ -72,6 +76,9 @@ public final class Daemon {
         ConfigFiles files = Providers.configFiles();
         Reading reading = files.read(folder, surroundings.environment(), flags);
         reading.notes().stream().filter(note -> note.startsWith("NOTICE")).forEach(surroundings.err()::println);
+        if (reading.faults().isEmpty() && keepRemovals(surroundings, folder, flags, reading)) {
+            reading = files.read(folder, surroundings.environment(), flags);
+        }
         if (!reading.faults().isEmpty()) {
             throw new CommandFailed(
                     "loading configurations: " + String.join("\nerror loading configurations: ", reading.faults()));
@@ -81,5 +88,30 @@ public final class Daemon {
             throw new CommandFailed(String.join("\nerror ", obstacles));
         }
         return reading;
+    }
+
+    /** Saves in the configuration what was uninstalled under an earlier release, and returns whether there was anything. */
+    private static boolean keepRemovals(
+            Surroundings surroundings, Path folder, Map<String, String> flags, Reading reading) throws IOException {
+        List<String> removed = new BootFeatures(folder, reading.features()).removedEarlier();
+        if (removed.isEmpty()) {
+            return false;
+        }
+        List<String> entries = removed.stream().map("-"::concat).toList();
+        try {
+            Providers.configFiles().changeFeatures(folder, surroundings.environment(), flags, entries);
+        } catch (IOException e) {
+            throw new CommandFailed(
+                    "saving the features that were uninstalled before the upgrade: " + e.getMessage() + "; add "
+                            + String.join(",", entries)
+                            + " to cluster.features or CLUSTER_FEATURES yourself, or delete " + PeerFolder.base(folder)
+                            + " to install them again",
+                    e);
+        }
+        surroundings
+                .err()
+                .println("NOTICE: cluster.features now records that these were uninstalled: "
+                        + String.join(", ", removed));
+        return true;
     }
 }

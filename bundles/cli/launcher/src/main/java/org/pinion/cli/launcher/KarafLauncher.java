@@ -76,18 +76,20 @@ final class KarafLauncher {
      * @param storeOpened runs once, when the datastore is open
      * @return the exit status of the process; the caller exits with it, as threads of Karaf may still be running
      */
-    static int run(Path dir, Map<String, String> frameworkProperties, Runnable storeOpened) {
+    static int run(Path dir, BootFeatures features, Map<String, String> frameworkProperties, Runnable storeOpened) {
         try {
-            return new KarafLauncher(storeOpened).start(dir.toAbsolutePath().normalize(), frameworkProperties);
+            return new KarafLauncher(storeOpened)
+                    .start(dir.toAbsolutePath().normalize(), features, frameworkProperties);
         } catch (IOException e) {
             System.err.println("error preparing " + dir.resolve("pinion") + ": " + e);
             return 1;
         }
     }
 
-    private int start(Path dir, Map<String, String> frameworkProperties) throws IOException {
+    private int start(Path dir, BootFeatures features, Map<String, String> frameworkProperties) throws IOException {
         Path home = home();
-        PeerFolder folder = PeerFolder.prepare(home, dir, template());
+        PeerFolder folder = PeerFolder.prepare(home, dir, template(), features::fits);
+        features.apply();
         folder.systemProperties().forEach(System::setProperty);
         LogLevels.parse(frameworkProperties.getOrDefault("pinion.loglevel", ""))
                 .systemProperties()
@@ -115,7 +117,11 @@ final class KarafLauncher {
                 .ifPresent(
                         file -> log().info(
                                         "rebuilding Karaf's bundle cache, in which " + file
-                                                + " is damaged or missing; repeat any changes of features or bundles that were made in the shell"));
+                                                + " is damaged or missing; repeat any changes of bundles or third-party features that were made in the shell"));
+        if (folder.featuresChanged()) {
+            log().info("rebuilding Karaf's bundle cache, because the configuration chooses other features;"
+                    + " repeat any changes of bundles or third-party features that were made in the shell");
+        }
         return launch(dir, new CacheRecorder(folder));
     }
 

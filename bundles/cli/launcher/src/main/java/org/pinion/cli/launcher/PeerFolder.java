@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.DurableFiles;
@@ -52,7 +53,7 @@ final class PeerFolder {
     private static final String STAMP_KEY = "distribution";
     private static final String BOOTED = "data/booted";
     private static final String STOPPED = "data/stopped";
-    private static final String CACHE = "data/cache";
+    static final String CACHE = "data/cache";
     /** What decides which bundles are there after the first start: as shipped, and no more of it. */
     private static final List<String> DECIDING = List.of(
             "startup.properties",
@@ -66,11 +67,24 @@ final class PeerFolder {
     private final Path dir;
     private final Path base;
     private Optional<String> cacheDamage = Optional.empty();
+    private boolean featuresChanged;
 
     private PeerFolder(Path home, Path dir) {
         this.home = home;
         this.dir = dir;
-        this.base = dir.resolve("pinion").resolve("karaf");
+        this.base = base(dir);
+    }
+
+    /** Karaf's folder in that of a peer. */
+    static Path base(Path dir) {
+        return dir.resolve("pinion").resolve("karaf");
+    }
+
+    /** Whether a file in {@code etc} is known to differ from the one that the peer's last distribution shipped. */
+    static boolean isEdited(Path dir, String name) throws IOException {
+        String shipped = readRecord(base(dir).resolve(INSTALLED)).getProperty(name);
+        return shipped != null
+                && !shipped.equals(digest(base(dir).resolve("etc").resolve(name)));
     }
 
     /**
@@ -79,7 +93,7 @@ final class PeerFolder {
      * @throws IOException if something cannot be written; the message names the file
      */
     static PeerFolder prepare(Path home, Path dir) throws IOException {
-        return prepare(home, dir, null);
+        return prepare(home, dir, null, cache -> true);
     }
 
     /**
@@ -87,9 +101,11 @@ final class PeerFolder {
      *
      * @param template the data folder of a peer that started from this distribution, or whatever else is there: it is
      *     used only if it fits
+     * @param hasFeatures whether a cache has the features that the peer is to run
      * @throws IOException if something cannot be written; the message names the file
      */
-    static PeerFolder prepare(Path home, Path dir, @Nullable Path template) throws IOException {
+    static PeerFolder prepare(Path home, Path dir, @Nullable Path template, Predicate<Path> hasFeatures)
+            throws IOException {
         PeerFolder folder = new PeerFolder(home, dir);
         DurableFiles.createDirectories(folder.base); // its parent also holds the datastore
         for (String name : List.of("etc", "data/log", "data/tmp")) {
@@ -97,7 +113,7 @@ final class PeerFolder {
         }
         Files.createDirectories(dir.resolve("deploy"));
         folder.refresh();
-        folder.checkCache(template);
+        folder.checkCache(template, hasFeatures);
         return folder;
     }
 
@@ -121,20 +137,29 @@ final class PeerFolder {
         return cacheDamage;
     }
 
-    private void checkCache(@Nullable Path template) throws IOException {
+    /** Whether the cache of bundles was discarded because it had other features. */
+    boolean featuresChanged() {
+        return featuresChanged;
+    }
+
+    private void checkCache(@Nullable Path template, Predicate<Path> hasFeatures) throws IOException {
         Path cache = base.resolve(CACHE);
         boolean stoppedCleanly = readIfOurs(base.resolve(STOPPED)).isPresent();
         Files.deleteIfExists(base.resolve(STOPPED));
         Optional<String> manifest = readIfOurs(base.resolve(BOOTED));
         if (manifest.isPresent()) {
             cacheDamage = new CacheManifest(cache, manifest.get()).verify(!stoppedCleanly);
-            if (cacheDamage.isEmpty()) {
+            featuresChanged = cacheDamage.isEmpty() && !hasFeatures.test(cache);
+            if (cacheDamage.isEmpty() && !featuresChanged) {
                 return;
             }
         }
         Files.deleteIfExists(base.resolve(BOOTED));
         BundleCache.delete(cache);
-        if (template != null && bootsWhatIsShipped() && !copyCache(template)) {
+        if (template != null
+                && bootsWhatIsShipped()
+                && hasFeatures.test(template.resolve("cache"))
+                && !copyCache(template)) {
             // Karaf installs the bundles itself, which takes longer
             Files.deleteIfExists(base.resolve(BOOTED));
             BundleCache.delete(cache);
@@ -209,12 +234,7 @@ final class PeerFolder {
     private void refresh() throws IOException {
         String stamp = stamp();
         Path record = base.resolve(INSTALLED);
-        Properties old = new Properties();
-        if (Files.exists(record)) {
-            try (var in = Files.newBufferedReader(record)) {
-                old.load(in);
-            }
-        }
+        Properties old = readRecord(record);
         if (stamp.equals(old.getProperty(STAMP_KEY))) {
             return;
         }
@@ -226,6 +246,16 @@ final class PeerFolder {
             }
         }
         write(record, stamp, shipped);
+    }
+
+    private static Properties readRecord(Path record) throws IOException {
+        Properties digests = new Properties();
+        if (Files.exists(record)) {
+            try (var in = Files.newBufferedReader(record)) {
+                digests.load(in);
+            }
+        }
+        return digests;
     }
 
     private Map<String, String> copyUnchanged(Properties old) throws IOException {

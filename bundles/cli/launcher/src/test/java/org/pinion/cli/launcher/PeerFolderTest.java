@@ -126,7 +126,7 @@ class PeerFolderTest {
     void aNewPeerSharesTheJarsOfTheTrainingRunAndCopiesTheRest() throws IOException {
         Path template = train();
 
-        PeerFolder folder = PeerFolder.prepare(home, dir, template);
+        PeerFolder folder = PeerFolder.prepare(home, dir, template, any -> true);
 
         Path bundle = dir.resolve("pinion/karaf/data/cache/bundle1");
         assertThat(bundle.resolve("bundle.jar")).hasContent("jar");
@@ -137,7 +137,7 @@ class PeerFolderTest {
         Files.writeString(bundle.resolve("bundle.info"), "changed");
         folder.recordCache(Set.of());
 
-        PeerFolder.prepare(home, dir, template);
+        PeerFolder.prepare(home, dir, template, any -> true);
 
         assertThat(bundle.resolve("bundle.info")).as("a whole cache is kept").hasContent("changed");
         assertThat(template.resolve("cache/bundle1/bundle.info")).hasContent("info");
@@ -148,7 +148,7 @@ class PeerFolderTest {
         Path template = train();
         ship("lib/programs/stamp", "two\n");
 
-        PeerFolder.prepare(home, dir, template);
+        PeerFolder.prepare(home, dir, template, any -> true);
 
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
     }
@@ -159,7 +159,7 @@ class PeerFolderTest {
         Files.createDirectories(etc("."));
         Files.writeString(etc("org.apache.karaf.features.cfg"), "featuresBoot = mine\n");
 
-        PeerFolder.prepare(home, dir, template);
+        PeerFolder.prepare(home, dir, template, any -> true);
 
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
     }
@@ -169,7 +169,7 @@ class PeerFolderTest {
         Path template = train();
         Files.move(template.resolve("cache"), template.resolve("elsewhere"));
 
-        PeerFolder.prepare(home, dir, template);
+        PeerFolder.prepare(home, dir, template, any -> true);
 
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
         assertThat(dir.resolve("pinion/karaf/data/booted")).doesNotExist();
@@ -179,35 +179,37 @@ class PeerFolderTest {
     @ValueSource(strings = {"", "in", "\0\0\0\0", "missing"})
     void aDamagedCacheIsReplacedOnce(String content) throws IOException {
         Path template = train();
-        PeerFolder.prepare(home, dir, template).stoppedCleanly();
+        PeerFolder.prepare(home, dir, template, any -> true).stoppedCleanly();
         Files.delete(cached("bundle1/bundle.info"));
         if (!content.equals("missing")) {
             Files.setLastModifiedTime(
                     Files.writeString(cached("bundle1/bundle.info"), content), FileTime.fromMillis(1000));
         }
 
-        assertThat(PeerFolder.prepare(home, dir, template).cacheDamage()).hasValue("bundle1/bundle.info");
+        assertThat(PeerFolder.prepare(home, dir, template, any -> true).cacheDamage())
+                .hasValue("bundle1/bundle.info");
 
         assertThat(cached("bundle1/bundle.info")).hasContent("info");
-        assertThat(PeerFolder.prepare(home, dir, template).cacheDamage()).isEmpty();
+        assertThat(PeerFolder.prepare(home, dir, template, any -> true).cacheDamage())
+                .isEmpty();
     }
 
     @Test
     void aSilentlyZeroedJarIsFoundAfterACrashAndNotTakenFromTheTemplateAgain() throws IOException {
         Path template = train();
-        PeerFolder.prepare(home, dir, template);
+        PeerFolder.prepare(home, dir, template, any -> true);
         Path jar = cached("bundle1/bundle.jar");
         FileTime modified = Files.getLastModifiedTime(jar);
         Files.setLastModifiedTime(Files.write(jar, new byte[3]), modified);
 
-        PeerFolder.prepare(home, dir, template);
+        PeerFolder.prepare(home, dir, template, any -> true);
 
         assertThat(jar).doesNotExist();
     }
 
     @Test
     void aDamagedFileThatKarafDerivesCostsOnlyThatFile() throws IOException {
-        PeerFolder folder = PeerFolder.prepare(home, dir, train());
+        PeerFolder folder = PeerFolder.prepare(home, dir, train(), any -> true);
         Path wiring = Files.createDirectories(cached("bundle0/wiring")).resolve("1");
         Files.writeString(wiring, "wires");
         folder.recordCache(Set.of());
@@ -220,7 +222,7 @@ class PeerFolderTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aBundleThatDisappearsWhileThePeerRunsIsDamageUnlessItWasUninstalled(boolean uninstalled) throws IOException {
-        PeerFolder folder = PeerFolder.prepare(home, dir, train());
+        PeerFolder folder = PeerFolder.prepare(home, dir, train(), any -> true);
         BundleCache.delete(cached("bundle1"));
         folder.recordCache(uninstalled ? Set.of(1L) : Set.of());
 

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -26,6 +25,7 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.DefaultDatastore;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.GoText;
+import org.pinion.cli.launcher.ProfileFlag;
 import org.pinion.cli.launcher.Prompt;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -89,6 +89,9 @@ final class InitCommand implements Callable<Integer> {
     private boolean randomPorts;
 
     @Mixin
+    private ProfileFlag profile = new ProfileFlag();
+
+    @Mixin
     private JoinOption join = new JoinOption();
 
     @Parameters(paramLabel = "[http-source-url]", arity = "0..*")
@@ -121,7 +124,7 @@ final class InitCommand implements Callable<Integer> {
     private int join(Path folder) throws IOException {
         String store = datastore == null ? DefaultDatastore.choose(program.surroundings) : chooseDatastore();
         InitOptions flags = new InitOptions(
-                consensus, store, ipfs, "", randomPorts, List.of(), force, program.surroundings.environment());
+                consensus, store, ipfs, "", randomPorts, List.of(), force, profile.environment(program.surroundings));
         InitResult result = join.run(program.surroundings, folder, flags, arguments);
         result.lines().forEach(program.surroundings.err()::println);
         program.surroundings.err().print(program.nextStep(false)); // The lines say whether it needs Kubo.
@@ -157,7 +160,7 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private int make(Path folder, List<Multiaddr> addresses, boolean overwrite) throws IOException {
-        Map<String, String> environment = new HashMap<>(program.surroundings.environment());
+        Map<String, String> environment = profile.environment(program.surroundings);
         String secret = "";
         if (customSecret && arguments.isEmpty()) {
             secret = new Prompt(program.surroundings.in(), program.surroundings.out())

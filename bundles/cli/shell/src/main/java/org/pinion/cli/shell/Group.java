@@ -80,6 +80,7 @@ final class Group extends CompletedCommand {
             return own.execute(session, arguments);
         }
         if (member == null) {
+            UnknownCommand.requireFeature(name + " " + word);
             ShellFailure wrong = ShellFailure.usage("cluster:" + name + " needs one of the subcommands "
                     + String.join(", ", members.keySet()) + (word.isEmpty() ? "" : ", not \"" + word + "\""));
             throw new CommandException(String.valueOf(wrong.getMessage()), wrong);

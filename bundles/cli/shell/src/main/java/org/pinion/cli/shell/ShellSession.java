@@ -128,7 +128,7 @@ final class ShellSession {
         if (current == null) {
             PrintStream out = output(Kind.OUT);
             PrintStream err = output(Kind.ERR);
-            current = new Script(withFilters(sessions.create(InputStream.nullInputStream(), out, err)), out, err);
+            current = new Script(withOwnCommands(sessions.create(InputStream.nullInputStream(), out, err)), out, err);
             if (current.session.get(".commandSession") instanceof CommandSession commands) {
                 commands.setJobListener((job, before, now) -> over(job, now));
             }
@@ -143,8 +143,9 @@ final class ShellSession {
         }
     }
 
-    private static Session withFilters(Session session) {
+    private static Session withOwnCommands(Session session) {
         session.put(Session.SCOPE, TextCommand.SCOPE + ":" + session.get(Session.SCOPE));
+        session.put(UnknownCommand.VARIABLE, new UnknownCommand());
         return session;
     }
 
@@ -200,8 +201,8 @@ final class ShellSession {
             return null;
         }
         terminal = screen;
-        console =
-                withFilters(sessions.create(screen.input(), out, out, screen, StandardCharsets.UTF_8.name(), () -> {}));
+        console = withOwnCommands(
+                sessions.create(screen.input(), out, out, screen, StandardCharsets.UTF_8.name(), () -> {}));
         if (console.get(".commandSession") instanceof CommandSession commands) {
             LastingChannel.install(commands, screen.output());
         }
