@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -49,7 +48,6 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
-import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
@@ -71,11 +69,6 @@ import org.slf4j.LoggerFactory;
 final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final int MAX_TASKS = 8192;
-    /**
-     * The longest delay before idle followers learn of a commit. A message per commit would cost as much as the write.
-     */
-    private static final Duration COMMIT_NOTICE_DELAY = Duration.ofMillis(50);
-
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration RELEASE_PAUSE = Duration.ofMillis(2);
@@ -104,8 +97,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private volatile boolean started;
     /** The log accepts no more entries, even if disk space is freed. The rest of the engine does not notice that. */
     private volatile boolean logFailed;
-
-    private final AtomicBoolean noticeScheduled = new AtomicBoolean();
 
     /**
      * The collaborators of a node.
@@ -155,7 +146,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
         ConditionalSender sender =
-                new ConditionalSender(self, this, this::checkAsLeader, transport, forwarder, storage);
+                new ConditionalSender(self, this, leaderWrites::commit, transport, forwarder, storage);
         conditionalWrites = new GroupCommit(lane, sender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
@@ -191,12 +182,12 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                 }
                 yield commitAsLeader(client, number, entry).thenApply(index -> {
                     rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
-                    scheduleCommitNotice();
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
             }
             case CONDITIONAL_WRITE ->
-                checkAsLeader(ConditionalCommand.decode(ByteBuffer.wrap(content)))
+                leaderWrites
+                        .commit(ConditionalCommand.decode(ByteBuffer.wrap(content)))
                         .thenApply(response -> {
                             rpc.notifyCommit(sender);
                             return response.encode();
@@ -223,25 +214,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             return engine.commit(client, number, entry);
         }
         return leaderWrites.commit(client, number, entry);
-    }
-
-    private CompletionStage<ConditionalResponse> checkAsLeader(List<ConditionalCommand> group) {
-        return leaderWrites.commit(group).thenApply(response -> {
-            scheduleCommitNotice();
-            return response;
-        });
-    }
-
-    /**
-     * Delays the notification, because the next entries carry the commit index anyway and a heartbeat would delay them.
-     */
-    private void scheduleCommitNotice() {
-        if (noticeScheduled.compareAndSet(false, true)) {
-            lane.schedule(COMMIT_NOTICE_DELAY, () -> {
-                noticeScheduled.set(false);
-                rpc.notifyCommit(null);
-            });
-        }
     }
 
     @Override
@@ -316,10 +288,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
         byte[] entry = LogCommand.encode(changes);
         return leader.equals(self)
-                ? commitAsLeader(client, number, entry).thenApply(index -> {
-                    scheduleCommitNotice();
-                    return index;
-                })
+                ? commitAsLeader(client, number, entry)
                 : forwarder
                         .forward(leader, RequestType.WRITE, GroupCommit.request(client, number, entry), timeout)
                         .thenApply(index -> ByteBuffer.wrap(index).getLong());

@@ -80,6 +80,8 @@ final class TestPeer implements AutoCloseable {
     /** Whether the datastore has only the reserve of its disk left. */
     volatile boolean full;
 
+    final StepCounts counts = new StepCounts();
+
     private boolean closed;
 
     /** {@code joins} is what {@code --bootstrap} would say; it knows where the {@code others} are from its start on. */
@@ -108,7 +110,7 @@ final class TestPeer implements AutoCloseable {
         services.property(NEW_STORE, String.valueOf(all.remove(NEW_STORE)));
         consensus = new RaftConsensus(
                 services.context(),
-                host,
+                counts.counting(host),
                 executors,
                 PeerId.of(key),
                 folder,
@@ -132,7 +134,15 @@ final class TestPeer implements AutoCloseable {
                     throw new ClusterException(ErrorCode.STORAGE, "disk full");
                 }
 
+                counts.datastoreWrites.incrementAndGet();
+                counts.datastoreFsyncs.addAndGet(durability == Durability.SYNC ? 1 : 0);
                 super.write(batch, durability);
+            }
+
+            @Override
+            public void sync() {
+                counts.datastoreFsyncs.incrementAndGet();
+                super.sync();
             }
         });
         services.put(PinState.class, pins);

@@ -84,6 +84,9 @@ public final class RatisEngine implements AutoCloseable {
     private final UUID writer = UUID.randomUUID();
     private final AtomicLong calls = new AtomicLong();
 
+    /** Spares each write the decoding of the leader's ID. */
+    private volatile @Nullable PeerId lastLeader;
+
     private RatisEngine(RaftPeerId self, RaftServer server, PinStateMachine machine, RaftSettings settings)
             throws IOException {
         this.self = self;
@@ -169,7 +172,15 @@ public final class RatisEngine implements AutoCloseable {
     public @Nullable PeerId leader() {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.isLeader() ? info.isLeaderReady() ? self : null : info.getLeaderId();
-        return leader == null || leader.toString().isEmpty() ? null : peer(leader);
+        if (leader == null || leader.toString().isEmpty()) {
+            return null;
+        }
+        PeerId known = lastLeader;
+        if (known == null || !known.toString().equals(leader.toString())) {
+            known = peer(leader);
+            lastLeader = known;
+        }
+        return known;
     }
 
     /** See {@link org.pinion.consensus.raft.replication.ReplicationGuard#takeForeignLeader}. */

@@ -23,12 +23,17 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.OpenLogAppender;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * Ratis's log appender for one follower, with early heartbeats that carry a new commit index and with the three fixes that
  * docs/develop/patched-libraries.md lists. Ratis builds every request, and none is changed or held back here.
  */
 final class FollowerAppender extends OpenLogAppender {
+    /** How long a follower may have entries without hearing of their commit. The next entries usually carry it sooner. */
+    private static final long COMMIT_NOTICE_MILLIS = 50;
+
+    private final PeerId peer;
     private final Wakeup wakeup = new Wakeup();
 
     /** The commit index that the follower should learn without waiting for a regular heartbeat. */
@@ -44,6 +49,11 @@ final class FollowerAppender extends OpenLogAppender {
 
     FollowerAppender(RaftServer.Division server, LeaderState state, FollowerInfo info) {
         super(server, state, info);
+        peer = PeerId.parse(info.getId().toString());
+    }
+
+    PeerId peer() {
+        return peer;
     }
 
     /** Sends the current commit index soon: with the next entries if there are any, otherwise in a heartbeat. Any thread. */
@@ -60,7 +70,21 @@ final class FollowerAppender extends OpenLogAppender {
     /** {@code triggerHeartbeat} would not do: it delays waiting entries, and is lost while a request is being built. */
     @Override
     public long getHeartbeatWaitTimeMs() {
-        return commitSent < commitToSend.get() && !hasAppendEntries() ? 0 : super.getHeartbeatWaitTimeMs();
+        long regular = super.getHeartbeatWaitTimeMs();
+        if (hasAppendEntries()) {
+            return regular;
+        }
+        if (commitSent < commitToSend.get()) {
+            return 0;
+        }
+        if (commitSent < getRaftLog().getLastCommittedIndex()) {
+            return Math.min(
+                    regular,
+                    COMMIT_NOTICE_MILLIS
+                            - getFollower().getLastRpcResponseTime().elapsedTimeMs());
+        }
+        // While the follower has uncommitted entries, the appender wakes up to check for their commit.
+        return commitSent < getFollower().getMatchIndex() ? Math.min(regular, COMMIT_NOTICE_MILLIS) : regular;
     }
 
     /**

@@ -44,7 +44,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessageLite;
-import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
@@ -59,7 +58,7 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
     private final RaftTransport transport;
     private final Duration timeout;
     private final BooleanSupplier abstaining;
-    private final Map<PeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
+    private final Map<String, FollowerAppender> appenders = new ConcurrentHashMap<>();
 
     /**
      * Creates the RPC layer.
@@ -133,24 +132,19 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         FollowerAppender appender = new FollowerAppender(server, state, follower);
-        appenders.put(PeerId.parse(follower.getId().toString()), appender);
+        appenders.values().removeIf(FollowerAppender::isStopped);
+        appenders.put(follower.getId().toString(), appender);
         return appender;
     }
 
     /**
-     * Sends the new commit index now instead of with the next heartbeat. This includes followers with a request in
-     * flight, because that request was sent before the commit.
-     *
-     * @param only the follower to notify, or null for all
+     * Sends the new commit index to a follower at once, or as soon as the request in flight has ended.
      */
-    public void notifyCommit(@Nullable PeerId only) {
-        appenders.forEach((follower, appender) -> {
-            if (appender.isStopped()) {
-                appenders.remove(follower, appender);
-            } else if (only == null || follower.equals(only)) {
-                appender.notifyCommit();
-            }
-        });
+    public void notifyCommit(PeerId follower) {
+        FollowerAppender appender = appenders.get(follower.toString());
+        if (appender != null && !appender.isStopped()) {
+            appender.notifyCommit();
+        }
     }
 
     @Override
@@ -163,7 +157,8 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        FollowerAppender appender = appenders.get(recipient(request.getServerRequest()));
+        FollowerAppender appender =
+                appenders.get(request.getServerRequest().getReplyId().toStringUtf8());
         if (appender != null) {
             appender.sending(request.getLeaderCommit());
         }
@@ -181,16 +176,21 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
         return StartLeaderElectionReplyProto.parseFrom(call(RequestType.ELECTION, request.getServerRequest(), request));
     }
 
-    private static PeerId recipient(RaftRpcRequestProto head) {
-        return PeerId.parse(head.getReplyId().toStringUtf8());
+    private PeerId recipient(RaftRpcRequestProto head) {
+        String name = head.getReplyId().toStringUtf8();
+        FollowerAppender appender = appenders.get(name);
+        return appender == null ? PeerId.parse(name) : appender.peer();
     }
 
     private byte[] call(RequestType type, RaftRpcRequestProto head, AbstractMessageLite<?, ?> request)
             throws IOException {
         PeerId peer = recipient(head);
-        CompletableFuture<byte[]> answer = transport.request(peer, type, request.toByteArray(), timeout);
+        byte[] content = request.toByteArray();
         try {
-            return (type == RequestType.SNAPSHOT ? withBackoff(answer) : answer).get();
+            return type == RequestType.SNAPSHOT
+                    ? withBackoff(transport.request(peer, type, content, timeout))
+                            .get()
+                    : transport.call(peer, type, content, timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(type + " to " + peer + " was interrupted");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,31 @@ public final class PeerChannel {
 
     /** Sends a request. It fails with a retryable {@link ClusterException} if no response arrives in time. */
     public CompletableFuture<byte[]> request(RequestType type, byte[] content, Duration timeout) {
+        return send(
+                type,
+                content,
+                timeout,
+                new CompletableFuture<byte[]>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** As {@link #request}, but blocks. The waiting thread keeps the time, so no timer thread is woken. */
+    byte[] call(RequestType type, byte[] content, Duration timeout) throws InterruptedException, ExecutionException {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CompletableFuture<byte[]> result = send(type, content, timeout, answer);
+        try {
+            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            answer.completeExceptionally(e);
+            return result.get();
+        } catch (InterruptedException e) {
+            answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            throw e;
+        }
+    }
+
+    /** The caller fails {@code answer} with a {@link TimeoutException} after the timeout, which resets the stream. */
+    private CompletableFuture<byte[]> send(
+            RequestType type, byte[] content, Duration timeout, CompletableFuture<byte[]> answer) {
         CompletableFuture<Stream> open;
         long id;
         synchronized (this) {
@@ -76,7 +101,7 @@ public final class PeerChannel {
             failed(used, failure);
             return null;
         }));
-        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).handle((done, failure) -> {
+        return answer.handle((done, failure) -> {
             synchronized (this) {
                 waiting.remove(id);
             }

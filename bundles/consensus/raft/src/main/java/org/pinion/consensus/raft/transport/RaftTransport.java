@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Registration;
@@ -109,11 +110,21 @@ public final class RaftTransport implements AutoCloseable {
 
     /** Sends a request to a peer; see {@link PeerChannel#request}. */
     public CompletableFuture<byte[]> request(PeerId peer, RequestType type, byte[] content, Duration timeout) {
+        return channel(peer).request(type, content, timeout);
+    }
+
+    /** Sends a request to a peer and waits for the response; see {@link PeerChannel#call}. */
+    public byte[] call(PeerId peer, RequestType type, byte[] content, Duration timeout)
+            throws InterruptedException, ExecutionException {
+        return channel(peer).call(type, content, timeout);
+    }
+
+    private PeerChannel channel(PeerId peer) {
         PeerChannel line = channels.computeIfAbsent(peer, one -> new PeerChannel(host, one));
         if (closed) {
             line.close();
         }
-        return line.request(type, content, timeout);
+        return line;
     }
 
     /** Protects the connections to the members from the connection manager, and has them redialed promptly. */
