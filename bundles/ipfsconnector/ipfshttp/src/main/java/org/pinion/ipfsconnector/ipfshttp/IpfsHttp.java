@@ -48,6 +48,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.capacity.PinMeter;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
@@ -72,6 +73,7 @@ import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.tls.SystemTrust;
 import org.pinion.toolkit.guard.Guards;
@@ -117,6 +119,7 @@ public final class IpfsHttp
 
     private final Parts parts;
     private final Guards guards;
+    private final Part<SizeRecorder> sizes;
     private final InformerTicks ticks;
     private final Executors executors;
     private final Supplier<SSLContext> tls;
@@ -196,6 +199,7 @@ public final class IpfsHttp
         this.tls = tls;
         parts = new Parts(context);
         guards = new Guards(parts);
+        sizes = parts.of(SizeRecorder.class);
         disk = new DiskMemory(executors);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
         timers = executors.lane("ipfsconnector.ipfshttp.timers", MAX_TIMERS);
@@ -223,7 +227,7 @@ public final class IpfsHttp
     }
 
     private Calls calls(IpfsHttpSettings settings, Optional<String> header, KuboRpc rpc) {
-        PinCalls pins = new PinCalls(rpc, settings, executors, timers, ticks);
+        PinCalls pins = new PinCalls(rpc, settings, executors, timers, ticks, this::recordSize);
         BlockCalls blocks = new BlockCalls(rpc, settings, callers, pins::anyHasStalled);
         return new Calls(
                 settings,
@@ -233,6 +237,14 @@ public final class IpfsHttp
                 blocks,
                 new NodeCalls(rpc, settings, executors, this::collected),
                 new ScrubCalls(rpc, settings, pins, blocks, executors));
+    }
+
+    /** Kubo's last progress report is the size of the whole DAG. Other nodes, Pinion's included, may report only what they fetched. */
+    private void recordSize(Pin pin, long bytes) {
+        SizeRecorder recorder = sizes.now();
+        if (recorder != null && calls.node.isKubo()) {
+            recorder.measured(pin, bytes);
+        }
     }
 
     /** Limits count for the next calls; another node ends those that run, whoever made them tries again. */

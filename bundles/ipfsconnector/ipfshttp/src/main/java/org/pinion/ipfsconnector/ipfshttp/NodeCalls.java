@@ -58,6 +58,11 @@ final class NodeCalls {
         this.executors = executors;
     }
 
+    /** Whether the node called itself Kubo in its last response to {@link #id}. */
+    boolean isKubo() {
+        return lastAgent.startsWith("kubo/");
+    }
+
     IpfsId id() {
         Map<String, Object> answer = rpc.ask("id", settings.requestTimeout());
         warnOfOld(Json.text(answer, "AgentVersion"));

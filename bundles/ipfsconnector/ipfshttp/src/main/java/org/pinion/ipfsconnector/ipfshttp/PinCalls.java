@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -48,10 +49,19 @@ final class PinCalls {
     private final Executors executors;
     private final Lane timers;
     private final InformerTicks ticks;
+    private final ObjLongConsumer<Pin> walked;
     private final Map<Cid, Watchdog> running = new ConcurrentHashMap<>();
     private final Map<Cid, Long> fetched = new ConcurrentHashMap<>();
 
-    PinCalls(KuboRpc rpc, IpfsHttpSettings settings, Executors executors, Lane timers, InformerTicks ticks) {
+    /** {@code walked} gets each completed recursive pin with the bytes of its last progress report. */
+    PinCalls(
+            KuboRpc rpc,
+            IpfsHttpSettings settings,
+            Executors executors,
+            Lane timers,
+            InformerTicks ticks,
+            ObjLongConsumer<Pin> walked) {
+        this.walked = walked;
         this.ticks = ticks;
         this.rpc = rpc;
         this.settings = settings;
@@ -102,6 +112,7 @@ final class PinCalls {
     private void add(Pin pin, SizeLimit limit, CompletableFuture<Void> result) {
         Cid cid = pin.cid();
         boolean pinned = false;
+        long lastBytes = 0;
         try (KuboRpc.Call call = rpc.call(addCommand(pin), Duration.ZERO);
                 Watchdog watchdog =
                         new Watchdog(executors, timers, call, settings.pinTimeout(), () -> noProgress(cid))) {
@@ -118,6 +129,7 @@ final class PinCalls {
                 }
                 long bytes = Json.number(step, "Bytes");
                 if (bytes > 0) {
+                    lastBytes = bytes;
                     fetched.put(cid, bytes);
                     limit.check(cid, bytes);
                 }
@@ -127,6 +139,9 @@ final class PinCalls {
             throw new ClusterException(
                     ErrorCode.INTERNAL,
                     "pinning " + cid + ": the IPFS node ended its response without confirming the pin");
+        }
+        if (lastBytes > 0 && pin.maxDepth() < 0) {
+            walked.accept(pin, lastBytes);
         }
     }
 

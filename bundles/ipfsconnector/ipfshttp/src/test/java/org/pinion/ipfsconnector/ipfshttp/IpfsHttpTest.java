@@ -50,6 +50,8 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -67,6 +69,7 @@ class IpfsHttpTest {
 
     private final ExecutorsComponent executors = new ExecutorsComponent();
     private final Map<String, Object> section = TestSection.of("ipfs_connector.ipfshttp");
+    private final TestServices services = new TestServices();
     private RecordedKubo kubo;
     private IpfsHttp ipfs;
 
@@ -81,7 +84,7 @@ class IpfsHttpTest {
         if (ipfs != null) {
             ipfs.close();
         }
-        ipfs = new IpfsHttp(new TestServices().context(), section, executors, Optional.empty());
+        ipfs = new IpfsHttp(services.context(), section, executors, Optional.empty());
     }
 
     @AfterEach
@@ -168,6 +171,40 @@ class IpfsHttpTest {
         }
         assertThat(kubo.commands()).hasSize(6);
         assertThat(kubo.connections()).isEqualTo(1);
+    }
+
+    @Test
+    void lastProgressIsRecordedAsTheSizeOnlyOfAPinThatKuboCompleted() {
+        List<Long> sizes = new ArrayList<>();
+        services.put(SizeRecorder.class, new SizeRecorder() {
+            @Override
+            public SizeLimit limit() {
+                return SizeLimit.NONE;
+            }
+
+            @Override
+            public SizeLimit limit(Pin pin) {
+                return SizeLimit.NONE;
+            }
+
+            @Override
+            public void measured(Pin pin, long bytes) {
+                sizes.add(bytes);
+            }
+        });
+        kubo.error(LS, NOT_PINNED);
+        kubo.on(ADD, "{\"Progress\":1,\"Bytes\":10}", "{\"Progress\":5,\"Bytes\":70}", "{\"Pins\":[]}");
+        kubo.on("id", "{\"ID\":\"" + PEER + "\",\"AgentVersion\":\"pinion/0.1.0\"}");
+        ipfs.id().join();
+        ipfs.pin(pin(CID)).join();
+        assertThat(sizes).isEmpty();
+
+        kubo.on("id", "{\"ID\":\"" + PEER + "\",\"AgentVersion\":\"kubo/0.40.1\"}");
+        ipfs.id().join();
+        ipfs.pin(pin(CID)).join();
+        kubo.on(ADD, "{\"Progress\":1,\"Bytes\":10}");
+        assertThatThrownBy(() -> ipfs.pin(pin(CID)).join()).hasMessageContaining("without confirming");
+        assertThat(sizes).containsExactly(70L);
     }
 
     @Test
