@@ -40,6 +40,8 @@ import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.PeeringJob;
+import org.pinion.ipfsconnector.embedded.pinning.PinBatcher;
+import org.pinion.ipfsconnector.embedded.pinning.Pinner;
 import org.pinion.ipfsconnector.embedded.pinstore.PinSizeScan;
 import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
 import org.pinion.ipfsconnector.embedded.push.PushService;
@@ -166,6 +168,7 @@ public final class EmbeddedIpfs
     private final @Nullable BrowserAccess browsers;
     private final LastingProblem unreachable;
     private final Workers pinners;
+    private final PinBatcher batcher;
     private final Workers putters;
     private final Workers readers;
     private final PeeringJob peering;
@@ -229,6 +232,11 @@ public final class EmbeddedIpfs
         }
         unreachable = new LastingProblem("ipfs-unreachable", UNREACHABLE_GRACE, executors);
         pinners = executors.workers("ipfsconnector.embedded.pin", PIN_THREADS, WAITING_PINS);
+        batcher = new PinBatcher(
+                executors.workers("ipfsconnector.embedded.pin-batch", 1, WAITING_PINS),
+                this::pinnerOrNull,
+                guards,
+                sizes);
         // no queue, because adds that wait for each other at several peers would deadlock
         putters = executors.workers("ipfsconnector.embedded.put", PUT_THREADS, 0);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
@@ -237,7 +245,7 @@ public final class EmbeddedIpfs
         repairs = new DamageJobs(this::repoOrNull, parts, executors);
         push = new PushService(network, verified -> store(verified, true), executors);
         gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network, ticks), parts, executors);
-        LocalPins local = new LocalPinService(repos, pin -> pin(pin, true));
+        LocalPins local = new LocalPinService(repos, pin -> pinAlone(pin, true, new CompletableFuture<>()));
         unreplicated = new UnreplicatedPins(local, parts, executors);
         isOpen = true;
         localPins = parts.provide(LocalPins.class, local);
@@ -255,6 +263,7 @@ public final class EmbeddedIpfs
         repos.close();
         gc.close();
         repairs.close();
+        batcher.close();
         pinners.close();
         putters.close();
         readers.close();
@@ -305,16 +314,16 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Void> pin(Pin pin) {
-        return pin(pin, false);
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        batcher.pin(pin, result, () -> pinAlone(pin, false, result));
+        return result;
     }
 
-    private CompletableFuture<Void> pin(Pin pin, boolean isLocal) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        CompletableFuture<Void> walk = new CompletableFuture<>();
-        // cancels a pin that is still queued
-        result.whenComplete((none, failure) -> walk.cancel(false));
-        pinners.call(IpfsNetwork.BUSY, walk, () -> {
-                    repos.get().pinner().pin(pin, isLocal, result, guards, sizes.now());
+    private CompletableFuture<Void> pinAlone(Pin pin, boolean isLocal, CompletableFuture<Void> result) {
+        pinners.call(IpfsNetwork.BUSY, () -> {
+                    if (!result.isDone()) {
+                        repos.get().pinner().pin(pin, isLocal, result, guards, sizes.now());
+                    }
                     return null;
                 })
                 .whenComplete((none, failure) -> {
@@ -323,6 +332,11 @@ public final class EmbeddedIpfs
                     }
                 });
         return result;
+    }
+
+    private @Nullable Pinner pinnerOrNull() {
+        NodeRepo current = repos.now();
+        return current == null ? null : current.pinner();
     }
 
     @Override

@@ -14,6 +14,7 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,5 +109,10 @@ public final class FaultyStore extends ForwardingDatastore {
     public void sync() {
         super.sync();
         syncs.incrementAndGet();
+    }
+
+    @Override
+    public void sync(Duration patience) {
+        sync();
     }
 }

@@ -16,6 +16,7 @@ package org.pinion.maintenance.sizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -160,13 +161,19 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
             survey.changesMissed();
         }
         Set<Cid> batch = new LinkedHashSet<>(store.unsavedCids(BATCH / 2));
+        for (Cid cid : batch) {
+            // A measured pin has usually changed, too, and would be read again by a later step.
+            if (changed.remove(cid)) {
+                unknown.remove(cid);
+            }
+        }
         for (Iterator<Cid> cids = changed.iterator(); cids.hasNext() && batch.size() < BATCH; ) {
             Cid cid = cids.next();
             cids.remove();
             unknown.remove(cid);
             batch.add(cid);
         }
-        Set<Cid> fresh = Set.copyOf(batch);
+        Set<Cid> fresh = new HashSet<>(batch);
         boolean waits = local.isBusy() || roots.isBusy();
         try {
             if (!waits) {

@@ -14,9 +14,16 @@
 package org.pinion.pintracker.common;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -45,6 +52,13 @@ final class PinRunner {
 
     /** An estimate of the pins that did not fit into memory and that the catch-up still has to queue. */
     private final AtomicInteger deferred = new AtomicInteger();
+
+    /** Bounded by the number of running pins. */
+    private final Queue<Completion> completions = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean recordingPlanned = new AtomicBoolean();
+
+    private record Completion(TrackerOperation operation, Pin pin) {}
 
     /**
      * The collaborators of the runner.
@@ -141,25 +155,58 @@ final class PinRunner {
         figures.begun();
     }
 
-    /** Records the result of an operation; returns whether the pin is complete now. */
-    boolean ended(TrackerOperation operation, Pin pin, @Nullable Throwable failure) {
-        Cid cid = operation.cid();
-        if (!operation.equals(operations.get(cid))) {
-            return false; // an opposing operation replaced this one
+    /** Notes a pin that the node has completed; returns whether the caller must schedule {@link #recordCompleted}. Any thread. */
+    boolean completed(TrackerOperation operation, Pin pin) {
+        completions.add(new Completion(operation, pin));
+        return !recordingPlanned.getAndSet(true);
+    }
+
+    /**
+     * Ends the operations of all completed pins with one write, and returns those pins.
+     *
+     * @param freeSlot called for each operation, also for one that an opposing operation has replaced
+     */
+    List<Pin> recordCompleted(Consumer<TrackerOperation> freeSlot) {
+        recordingPlanned.set(false);
+        List<TrackerOperation> ended = new ArrayList<>();
+        List<Pin> pins = new ArrayList<>();
+        Map<Cid, TrackRow> rows = new LinkedHashMap<>();
+        for (Completion next = completions.poll(); next != null; next = completions.poll()) {
+            freeSlot.accept(next.operation);
+            if (isCurrent(next.operation)) {
+                figures.succeeded();
+                ended.add(next.operation);
+                pins.add(next.pin);
+                rows.put(next.operation.cid(), TrackRow.pinned(next.pin, clock.millis()));
+            }
         }
-        if (failure == null) {
-            figures.succeeded();
-            results.put(cid, TrackRow.pinned(pin, clock.millis()));
-        } else {
-            figures.failed();
-            String text = PinErrors.text(failure);
-            PinFailurePolicy policy = dependencies.failurePolicy.now();
-            text = policy == null ? text : policy.review(pin, text, operation.attempts());
-            dependencies.failures.failed("pinning", cid, operation.attempts(), text);
-            failed(cid, operation.attempts(), operation.priority(), text);
+        try {
+            if (!rows.isEmpty()) {
+                results.pinned(rows);
+            }
+        } finally {
+            ended.forEach(operations::end);
         }
+        return pins;
+    }
+
+    /** False if an opposing operation has replaced this one. */
+    private boolean isCurrent(TrackerOperation operation) {
+        return operation.equals(operations.get(operation.cid()));
+    }
+
+    /** Ends an operation that has failed. */
+    void recordFailure(TrackerOperation operation, Pin pin, Throwable failure) {
+        if (!isCurrent(operation)) {
+            return;
+        }
+        figures.failed();
+        String text = PinErrors.text(failure);
+        PinFailurePolicy policy = dependencies.failurePolicy.now();
+        text = policy == null ? text : policy.review(pin, text, operation.attempts());
+        dependencies.failures.failed("pinning", operation.cid(), operation.attempts(), text);
+        failed(operation.cid(), operation.attempts(), operation.priority(), text);
         operations.end(operation);
-        return failure == null;
     }
 
     private void failed(Cid cid, int attempts, boolean priority, String error) {

@@ -14,6 +14,7 @@
 package org.pinion.pintracker.common;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.queue.OperationTable;
@@ -46,6 +47,12 @@ final class ResultRecorder {
         listener.statusChanged(cid, TrackRules.status(row.phase()), row.error(), row.attempts());
     }
 
+    /** Records completed pins in one write. */
+    void pinned(Map<Cid, TrackRow> completed) {
+        write(completed.keySet(), () -> rows.putAll(completed));
+        completed.forEach((cid, row) -> report(cid, TrackerStatus.PINNED, row.attempts()));
+    }
+
     /** Deletes the row of a CID and reports its new status. */
     void forget(Cid cid, TrackerStatus status) {
         write(cid, () -> rows.delete(cid));
@@ -68,12 +75,12 @@ final class ResultRecorder {
         }
     }
 
-    private void write(Cid cid, Runnable change) {
+    private void write(Object cids, Runnable change) {
         try {
             change.run();
         } catch (ClusterException e) {
             unwritten.run();
-            log.debug("the result for {} waits for the next catch-up: {}", cid, e.getMessage());
+            log.debug("the result for {} waits for the next catch-up: {}", cids, e.getMessage());
         }
     }
 

@@ -13,6 +13,8 @@
  */
 package org.pinion.pintracker.common;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -79,22 +81,34 @@ public final class StoredRows implements TrackRows {
 
     @Override
     public void put(Cid cid, TrackRow row) {
-        TrackRow old = stored(cid);
+        putAll(Map.of(cid, row));
+    }
+
+    @Override
+    public void putAll(Map<Cid, TrackRow> rows) {
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        List<TrackRow> replaced = new ArrayList<>();
+        rows.forEach((cid, row) -> {
+            TrackRow old = stored(cid);
+            if (old != null) {
+                replaced.add(old);
+            }
+            batch.put(Space.TRACKER, key(ROW, cid), row.encode());
+        });
         try {
-            store.get()
-                    .write(
-                            new WriteBatch(Purpose.RECORDS).put(Space.TRACKER, key(ROW, cid), row.encode()),
-                            Durability.LATER);
+            store.get().write(batch, Durability.LATER);
         } catch (ClusterException e) {
             if (e.code() != ErrorCode.STORAGE || unwritten.size() >= MOST_UNWRITTEN) {
                 throw e;
             }
-            unwritten.put(cid, row);
+            unwritten.putAll(rows);
             return;
         }
-        unwritten.remove(cid);
-        count(old, -1);
-        count(row, 1);
+        replaced.forEach(old -> count(old, -1));
+        rows.forEach((cid, row) -> {
+            unwritten.remove(cid);
+            count(row, 1);
+        });
     }
 
     @Override
@@ -142,10 +156,8 @@ public final class StoredRows implements TrackRows {
         return null;
     }
 
-    private void count(@Nullable TrackRow row, int by) {
-        if (row != null) {
-            counts.addAndGet(row.phase().ordinal(), by);
-        }
+    private void count(TrackRow row, int by) {
+        counts.addAndGet(row.phase().ordinal(), by);
     }
 
     @Override

@@ -13,6 +13,7 @@
  */
 package org.pinion.pintracker.common;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
@@ -52,6 +53,11 @@ public interface TrackRows {
 
     /** Stores the row of a CID. Runs in the lane. */
     void put(Cid cid, TrackRow row);
+
+    /** Stores several rows, in one write if possible. Runs in the lane. */
+    default void putAll(Map<Cid, TrackRow> rows) {
+        rows.forEach(this::put);
+    }
 
     /** Deletes the row of a CID. Runs in the lane. */
     void delete(Cid cid);

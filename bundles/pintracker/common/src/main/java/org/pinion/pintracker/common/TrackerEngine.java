@@ -140,7 +140,7 @@ final class TrackerEngine {
                         dependencies.changesMissed.run();
                     }
                 },
-                () -> throttle.isActive(executors.nanoTime()));
+                () -> throttle.isBurst(executors.nanoTime()));
         results = new ResultRecorder(log, rows, dependencies.listener, intake::missed);
         this.settings = settings;
         operations = new OperationTable(() -> this.settings.queueLimits());
@@ -464,14 +464,35 @@ final class TrackerEngine {
     private void pin(IpfsConnector node, TrackerOperation operation, Pin pin) {
         runner.begun();
         operation.recursive(pin.maxDepth() != 0);
-        run(operation, () -> nodePins.pin(node, pin), failure -> {
-            pinning.ended(operation);
-            PinState pins = runner.ended(operation, pin, failure) ? state.now() : null;
-            Pin now = pins == null ? null : pins.get(pin.cid()).orElse(null);
-            if (now != null && now.maxDepth() != pin.maxDepth()) {
-                trackNow(now); // the depth changed while the pin was running
+        CompletableFuture<Void> future = observer.begin(operation, () -> nodePins.pin(node, pin));
+        operation.work(future);
+        future.whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                lane.execute(() -> {
+                    pinning.ended(operation);
+                    runner.recordFailure(operation, pin, failure);
+                    dispatch();
+                });
+            } else if (runner.completed(operation, pin)) {
+                lane.executeAlways(this::pinsCompleted);
             }
         });
+    }
+
+    private void pinsCompleted() {
+        try {
+            for (Pin pin : runner.recordCompleted(pinning::ended)) {
+                PinState pins = state.now();
+                Pin now = pins == null ? null : pins.get(pin.cid()).orElse(null);
+                if (now != null && now.maxDepth() != pin.maxDepth()) {
+                    trackNow(now); // the depth changed while the pin was running
+                }
+            }
+        } catch (ClusterException unreadable) {
+            intake.missed();
+        } finally {
+            dispatch();
+        }
     }
 
     private void run(

@@ -19,15 +19,19 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.everywhere;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /** Of millions that wait few are in memory, and none is forgotten. */
@@ -49,6 +53,7 @@ class LongQueueTest {
             world.state.add(everywhere(i));
             tracker.track(everywhere(i));
         }
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
     }
 
     private TrackerStatus status(int number) {
@@ -95,6 +100,7 @@ class LongQueueTest {
         }
         world.state.add(everywhere(PINS));
         tracker.track(everywhere(PINS));
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
 
         world.ipfs.pinning.get(cid(0)).complete(null);
 
@@ -139,5 +145,30 @@ class LongQueueTest {
 
         assertThat(world.ipfs.held).isEmpty();
         assertThat(tracker.pinned()).isZero();
+    }
+
+    @Test
+    void pinsThatCompleteTogetherShareOneWrite() {
+        List<Integer> writes = new ArrayList<>();
+        world.serve(new ForwardingDatastore(world.store) {
+            @Override
+            public void write(WriteBatch batch, Durability durability) {
+                writes.add(batch.changes().size());
+                super.write(batch, durability);
+            }
+        });
+        world.executors.advance(Duration.ofSeconds(10));
+        for (int i = 0; i < 8; i++) {
+            world.state.add(everywhere(i));
+            tracker.track(everywhere(i));
+        }
+        writes.clear();
+
+        world.executors.pause();
+        List.copyOf(world.ipfs.pinning.values()).forEach(pin -> pin.complete(null));
+        world.executors.run();
+
+        assertThat(writes).containsExactly(8);
+        assertThat(tracker.pinned()).isEqualTo(8);
     }
 }

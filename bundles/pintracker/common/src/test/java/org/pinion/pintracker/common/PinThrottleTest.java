@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
 import org.pinion.pintracker.common.intake.PinThrottle;
+import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
@@ -63,6 +64,7 @@ class PinThrottleTest {
     void nothingIsThrottledByDefaultEvenOnABusyMachine() {
         world.executors.processorLoad(1);
         send(2 * PER_SECOND, PER_SECOND);
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
 
         assertThat(tracker.pinned()).isEqualTo(sent);
     }
@@ -90,6 +92,7 @@ class PinThrottleTest {
 
         throttleTo(0);
         send(PER_SECOND / 10, PER_SECOND);
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
 
         assertThat(tracker.pinned()).isEqualTo(sent);
     }

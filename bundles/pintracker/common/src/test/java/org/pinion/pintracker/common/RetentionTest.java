@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
+import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.pintracker.common.retention.Retention;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
@@ -159,6 +160,7 @@ class RetentionTest {
     @Test
     void stuckPinsDoNotStarveTheOthers() {
         IntStream.rangeClosed(2, 200).forEach(number -> add(on(number, SELF)));
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
         IntStream.rangeClosed(1, 200).forEach(number -> add(on(number, OTHER)));
         replicated.add(cid(200));
         world.executors.advance(Retention.BACKOFF.max());

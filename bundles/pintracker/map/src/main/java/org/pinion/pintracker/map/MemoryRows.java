@@ -13,6 +13,7 @@
  */
 package org.pinion.pintracker.map;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.StoredRows;
@@ -89,8 +90,13 @@ final class MemoryRows implements TrackRows {
 
     @Override
     public void put(Cid cid, TrackRow row) {
-        stored.put(cid, row);
-        table.put(cid, phase(row), row.sinceMillis());
+        putAll(Map.of(cid, row));
+    }
+
+    @Override
+    public void putAll(Map<Cid, TrackRow> rows) {
+        stored.putAll(rows);
+        rows.forEach((cid, row) -> table.put(cid, phase(row), row.sinceMillis()));
     }
 
     @Override

@@ -106,6 +106,12 @@ public final class HeldBlocks implements Keep {
         handedOver = true;
     }
 
+    /** Closes a hold under which nothing was stored, which leaves no garbage either. */
+    public void closeUnused() {
+        handOver();
+        close();
+    }
+
     boolean isHandedOver() {
         return handedOver;
     }

@@ -59,6 +59,20 @@ final class GroupSync {
         }
     }
 
+    /** Like {@link #request} for several results. After a successful sync, {@code synced} runs before they complete. */
+    void complete(List<CompletableFuture<Void>> results, Runnable synced) {
+        CompletableFuture<Void> durable = new CompletableFuture<>();
+        durable.whenComplete((none, failure) -> {
+            if (failure == null) {
+                synced.run();
+                results.forEach(result -> result.complete(null));
+            } else {
+                results.forEach(result -> result.completeExceptionally(failure));
+            }
+        });
+        request(durable);
+    }
+
     private synchronized List<CompletableFuture<Void>> take() {
         List<CompletableFuture<Void>> group = waiting;
         waiting = new ArrayList<>();

@@ -177,6 +177,17 @@ public final class PinWalk {
         }
     }
 
+    /** Walks without fetching. Returns false if a block is missing, or if there are more than {@code maxBlocks}. */
+    boolean runIfStored(Cid root, int depth, int maxBlocks) {
+        int left = maxBlocks;
+        for (DagStep step = new DagStep(root, depth, 0); step != null; step = traversal.next()) {
+            if (left-- == 0 || !visitIfStored(step)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private int window() {
         long usual = receivedBlocks == 0 ? USUAL_BLOCK_BYTES : Math.max(receivedBytes / receivedBlocks, 1024);
         long share = MAX_FLIGHT_BYTES / Math.max(walks.get(), 1);
@@ -184,6 +195,12 @@ public final class PinWalk {
     }
 
     private void visit(DagStep step) {
+        if (!visitIfStored(step)) {
+            want(step);
+        }
+    }
+
+    private boolean visitIfStored(DagStep step) {
         Cid cid = step.cid();
         Multihash hash = cid.multihash();
         if (limitsDepth && step.level() >= DagLinks.MAX_DEPTH) {
@@ -201,29 +218,28 @@ public final class PinWalk {
                 counter.reachedInline(cid);
             }
             enter(step, hash.digest());
-            return;
+            return true;
         }
         boolean first = store.holds().hold(kept, cid);
         if (!first && step.depth() < 0) {
-            return;
+            return true;
         }
         Entry entry = store.entry(hash);
         if (first && counter != null) {
             counter.reached(cid, entry);
         }
         if (entry == null) {
-            want(step);
-            return;
+            return false;
         }
         progress();
         if (step.depth() != 0 && entry.mayLink(cid)) {
             byte[] data = store.get(cid);
             if (data == null) {
-                want(step);
-            } else {
-                descend(step, data);
+                return false;
             }
+            descend(step, data);
         }
+        return true;
     }
 
     private void enter(DagStep step, byte[] data) {

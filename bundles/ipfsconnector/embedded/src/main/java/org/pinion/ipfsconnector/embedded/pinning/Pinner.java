@@ -45,7 +45,7 @@ import org.pinion.toolkit.guard.Guards;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates pins: fetches the missing blocks, then writes the pin record. Runs on worker threads, one for each pin. */
+/** Creates pins: fetches the missing blocks, then writes the pin record. Runs on worker threads, one for each pin or {@link PinBatch}. */
 public final class Pinner {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     private static final int MAX_ORIGINS = 10;
@@ -86,6 +86,10 @@ public final class Pinner {
         repair = new PinRepair(blocks, pins, health, this::newWalk);
     }
 
+    PinBatch newBatch() {
+        return new PinBatch(blocks, pins, provider, ticks, held -> newWalk(held, watch, () -> false));
+    }
+
     private PinWalk newWalk(HeldBlocks held, PinWalk.Watch how, BooleanSupplier cancelled) {
         return new PinWalk(blocks, network.exchange(), held, how, walks, cancelled);
     }
@@ -117,17 +121,8 @@ public final class Pinner {
         if (isLocal && !result.isDone()) {
             pins.markLocal(cid, depth);
         }
-        Runnable synced = pins.beforeSync(cid);
-        CompletableFuture<Void> durable = new CompletableFuture<>();
-        durable.whenComplete((none, failure) -> {
-            if (failure == null) {
-                synced.run();
-                result.complete(null);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-        sync.request(durable); // also for an existing pin, whose write may not be synced yet
+        // also for an existing pin, whose write may not be synced yet
+        sync.complete(List.of(result), pins.beforeSync(cid));
     }
 
     /** Also walks an existing pin whose content was added again, in order to release the holds of that add. */

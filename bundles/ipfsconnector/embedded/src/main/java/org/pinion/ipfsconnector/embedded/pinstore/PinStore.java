@@ -13,6 +13,9 @@
  */
 package org.pinion.ipfsconnector.embedded.pinstore;
 
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
@@ -38,7 +42,7 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /**
  * Stores the node's pin records. A CID has at most one, and a new one replaces it. Thread-safe; methods block on disk
- * I/O. Changes are durable on return, except for {@link #put}.
+ * I/O. Changes are durable on return, except for {@link #put} and {@link #putNew}.
  */
 public final class PinStore {
     /** The depth of a recursive pin. */
@@ -172,6 +176,37 @@ public final class PinStore {
         }
     }
 
+    /**
+     * Like {@link #put} for several CIDs, in one write. It skips those that have a pin, and returns the others.
+     */
+    public Set<Cid> putNew(List<Root> roots, Predicate<Cid> cancelled) {
+        // Every other method holds one stripe at a time, and this one takes them in order.
+        BitSet needed = new BitSet(STRIPES);
+        roots.forEach(root -> needed.set(stripeIndex(root.cid())));
+        needed.stream().forEach(index -> stripes[index].lock());
+        Set<Cid> written = new HashSet<>();
+        try {
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+            for (Root root : roots) {
+                Cid cid = root.cid();
+                if (!cancelled.test(cid) && row(cid) == null) {
+                    batch.put(Space.NODE, NodeRows.pin(cid), NodeRows.pinned(Math.max(root.depth(), ALL), ""));
+                    unsynced.put(cid, new Object());
+                    written.add(cid);
+                }
+            }
+            if (!batch.isEmpty()) {
+                datastore.write(batch, Durability.LATER);
+            }
+            return written;
+        } catch (ClusterException refused) {
+            written.forEach(unsynced::remove);
+            throw refused;
+        } finally {
+            needed.stream().forEach(index -> stripes[index].unlock());
+        }
+    }
+
     /** The name of a pin; empty if it has none. */
     public String name(Cid cid) {
         byte[] value = row(cid);
@@ -270,7 +305,11 @@ public final class PinStore {
     }
 
     private Lock stripe(Cid cid) {
-        return stripes[Math.floorMod(cid.hashCode(), STRIPES)];
+        return stripes[stripeIndex(cid)];
+    }
+
+    private static int stripeIndex(Cid cid) {
+        return Math.floorMod(cid.hashCode(), STRIPES);
     }
 
     /** All readable pins with their depths. */

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -140,12 +141,20 @@ public final class ProvideJobs implements AutoCloseable {
 
     /** Queues the root of a completed pin and, depending on the strategy, its other blocks. */
     public void pinned(Blockstore blocks, Cid root, HeldBlocks reached) {
-        if (plan.strategy() == Strategy.NONE) {
+        pinned(blocks, Map.of(root, reached));
+    }
+
+    /** The same for several pins, whose roots are queued in one write. */
+    public void pinned(Blockstore blocks, Map<Cid, HeldBlocks> pins) {
+        if (plan.strategy() == Strategy.NONE || pins.isEmpty()) {
             return;
         }
         ProvideRows rows = new ProvideRows(blocks.datastore());
-        Multihash hash = root.multihash();
-        rows.addNew(List.of(root));
+        rows.addNew(List.copyOf(pins.keySet()));
+        pins.forEach((root, reached) -> announce(blocks, rows, root.multihash(), reached));
+    }
+
+    private void announce(Blockstore blocks, ProvideRows rows, Multihash hash, HeldBlocks reached) {
         boolean isFirst;
         synchronized (freshRoots) {
             isFirst = freshRoots.isEmpty();

@@ -24,7 +24,7 @@ import java.util.function.IntSupplier;
  * <p>Has no effects of its own; {@code now} is a monotonic time in nanoseconds. Owned by the tracker's lane.
  */
 public final class PinThrottle {
-    /** While the throttle is active, the tracker handles changes and starts pins at this interval. */
+    /** While the throttle is active, the tracker starts pins at this interval. */
     public static final Duration INTERVAL = Duration.ofMillis(50);
 
     /** The throttle lets all pins start while one has waited this long. */
@@ -67,8 +67,13 @@ public final class PinThrottle {
         lastChange = now;
     }
 
+    /** Whether a burst is under way, with or without a limit. */
+    public boolean isBurst(long now) {
+        return inBurst && now - lastChange < QUIET_NANOS;
+    }
+
     public boolean isActive(long now) {
-        return inBurst && now - lastChange < QUIET_NANOS && pinsPerSecond.getAsInt() > 0;
+        return isBurst(now) && pinsPerSecond.getAsInt() > 0;
     }
 
     /**

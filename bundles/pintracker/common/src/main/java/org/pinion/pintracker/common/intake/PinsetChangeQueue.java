@@ -29,15 +29,18 @@ import org.pinion.spi.exec.ThreadClock;
 import org.slf4j.Logger;
 
 /**
- * Passes changes of the pin set into the tracker's lane, in order. One task processes all queued changes; while the
- * {@link PinThrottle} is active, it runs at intervals instead of for each change. On overflow the changes are dropped
+ * Passes changes of the pin set into the tracker's lane, in order. One task processes all queued changes; during a
+ * {@linkplain PinThrottle#isBurst burst}, it runs at intervals instead of for each change. On overflow the changes are dropped
  * and a catch-up is requested. Any thread may offer changes.
  */
 public final class PinsetChangeQueue {
     /** The capacity of the queue. */
     static final int MAX = 16_384;
 
-    /** This many queued changes are processed immediately, even while throttled. */
+    /** During a burst a change waits at most this long, so that its producer wakes no thread and its pin shares writes with others. */
+    public static final Duration BATCH_INTERVAL = Duration.ofMillis(20);
+
+    /** This many queued changes are processed immediately, even during a burst. */
     private static final int FLUSH_SIZE = 1024;
 
     /** How long {@link #processed} waits for a busy lane. */
@@ -47,7 +50,7 @@ public final class PinsetChangeQueue {
     private final Lane lane;
     private final Processor taker;
     private final Runnable changesMissed;
-    private final BooleanSupplier throttled;
+    private final BooleanSupplier inBurst;
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean planned = new AtomicBoolean();
@@ -69,9 +72,8 @@ public final class PinsetChangeQueue {
     }
 
     /** {@code changesMissed} is called when changes were dropped or failed, and must be looked up. */
-    public PinsetChangeQueue(
-            Logger log, Lane lane, Processor taker, Runnable changesMissed, BooleanSupplier throttled) {
-        this.throttled = throttled;
+    public PinsetChangeQueue(Logger log, Lane lane, Processor taker, Runnable changesMissed, BooleanSupplier inBurst) {
+        this.inBurst = inBurst;
         this.log = log;
         this.lane = lane;
         this.taker = taker;
@@ -124,8 +126,8 @@ public final class PinsetChangeQueue {
 
     private void drain() {
         nextTurn.cancel();
-        if (throttled.getAsBoolean()) {
-            nextTurn = lane.schedule(PinThrottle.INTERVAL, this::drain);
+        if (inBurst.getAsBoolean()) {
+            nextTurn = lane.schedule(BATCH_INTERVAL, this::drain);
         } else {
             planned.set(false); // later changes must schedule another run
         }

@@ -30,12 +30,13 @@ import org.slf4j.LoggerFactory;
 class PinsetChangeQueueTest {
     private final ManualExecutors executors = new ManualExecutors();
     private final List<String> seen = new ArrayList<>();
+    private boolean inBurst;
     private final PinsetChangeQueue intake = new PinsetChangeQueue(
             LoggerFactory.getLogger("test"),
             executors.lane("test", 2),
             this::take,
             () -> seen.add("missed"),
-            () -> false);
+            () -> inBurst);
 
     private void take(Pin pin, boolean gone) {
         int number = number(pin.cid());
@@ -89,5 +90,20 @@ class PinsetChangeQueueTest {
         seen.clear();
         intake.offer(everywhere(1), false);
         assertThat(seen).containsExactly("1+");
+    }
+
+    @Test
+    void duringABurstChangesWaitForTheNextBatchOrForAReader() {
+        inBurst = true;
+        intake.offer(everywhere(1), false);
+        intake.offer(everywhere(2), false);
+        assertThat(seen).containsExactly("1+");
+
+        executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
+        intake.offer(everywhere(3), false);
+        assertThat(seen).containsExactly("1+", "2+");
+
+        assertThat(intake.processed()).isCompleted();
+        assertThat(seen).containsExactly("1+", "2+", "3+");
     }
 }

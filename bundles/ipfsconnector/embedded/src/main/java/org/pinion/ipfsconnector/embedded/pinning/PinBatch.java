@@ -1,0 +1,201 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.pinning;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
+import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
+import org.pinion.ipfsconnector.embedded.providing.ProvideJobs;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.capacity.SizeRecorder;
+import org.pinion.spi.informer.InformerTicks;
+import org.pinion.spi.part.Part;
+import org.pinion.toolkit.guard.Guards;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pins of small DAGs that are completely stored, which share one write and one fsync. Anything else is left to {@link Pinner#pin}:
+ * missing blocks, damage, shards and changes of depth. For one thread.
+ */
+final class PinBatch {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+
+    /** A longer walk would delay the other pins, and costs more than a write and a thread of its own. */
+    private static final int MAX_BLOCKS = 32;
+
+    private final Blockstore blocks;
+    private final PinStore pins;
+    private final ProvideJobs provider;
+    private final GroupSync sync;
+    private final InformerTicks ticks;
+    private final Function<HeldBlocks, PinWalk> walks;
+    private final long damageEpoch;
+    private final Map<Cid, Request> requests = new LinkedHashMap<>();
+
+    /** The requests that need a pin record; the others only wait for the fsync. */
+    private final List<Walked> walked = new ArrayList<>();
+
+    /**
+     * A pin to create.
+     *
+     * @param result completes when the pin is durable; completing it earlier cancels the pin
+     * @param runAlone passes the pin to {@link Pinner#pin} on another thread
+     */
+    record Request(Pin pin, CompletableFuture<Void> result, Runnable runAlone) {}
+
+    private record Walked(Request request, HeldBlocks held, long bytes) {}
+
+    PinBatch(
+            Blockstore blocks,
+            PinStore pins,
+            ProvideJobs provider,
+            InformerTicks ticks,
+            Function<HeldBlocks, PinWalk> walks) {
+        this.blocks = blocks;
+        this.pins = pins;
+        this.provider = provider;
+        this.ticks = ticks;
+        this.walks = walks;
+        // Not the pinner's, whose other callers could keep this thread syncing for them.
+        sync = new GroupSync(blocks.datastore());
+        damageEpoch = blocks.damage().epoch();
+    }
+
+    /** Returns false if the pin has to run alone. */
+    boolean add(Request request, Guards guards) {
+        Pin pin = request.pin;
+        Cid cid = pin.cid();
+        if (pin.type() == PinType.SHARD || requests.containsKey(cid) || mayBeDamaged(cid)) {
+            return false;
+        }
+        Integer depth = pins.depth(cid);
+        boolean added = depth == null
+                ? walk(request, guards)
+                : depth == pin.maxDepth() && !blocks.pendingPins().isPending(cid);
+        if (added) {
+            requests.put(cid, request);
+        }
+        return added;
+    }
+
+    private boolean walk(Request request, Guards guards) {
+        Pin pin = request.pin;
+        WalkMeter meter = new WalkMeter(pin.cid(), guards.sizeLimit(pin));
+        HeldBlocks held = blocks.holds().open();
+        boolean stored = false;
+        try {
+            PinWalk walk = walks.apply(held);
+            walk.limitDepth();
+            walk.countWith(meter);
+            stored = walk.runIfStored(pin.cid(), pin.maxDepth(), MAX_BLOCKS);
+            return stored;
+        } finally {
+            if (stored) {
+                walked.add(new Walked(request, held, meter.bytes()));
+            } else {
+                held.closeUnused();
+            }
+        }
+    }
+
+    private boolean mayBeDamaged(Cid cid) {
+        DamageRegistry damage = blocks.damage();
+        // in this order: an audit records the pin before it ends
+        return damage.epoch() != damageEpoch || damage.isUnlocated() || damage.hasPin(cid);
+    }
+
+    /** Writes the pins, and completes them when they are durable. */
+    void commit(Part<SizeRecorder> sizes) {
+        try {
+            if (!walked.isEmpty()) {
+                write(sizes.now());
+            }
+            completeWhenDurable();
+        } catch (RuntimeException failure) {
+            fail(ClusterException.of(failure));
+        }
+    }
+
+    private void write(@Nullable SizeRecorder sizes) {
+        // a concurrent add may have stored some of the blocks without syncing them
+        blocks.syncUnlogged();
+        List<PinStore.Root> roots = new ArrayList<>();
+        walked.forEach(one -> roots.add(new PinStore.Root(one.request.pin.cid(), one.request.pin.maxDepth())));
+        Set<Cid> written = pins.putNew(
+                roots,
+                cid -> Objects.requireNonNull(requests.get(cid)).result.isDone()
+                        || blocks.damage().epoch() != damageEpoch);
+        blocks.damage().pinAdded(damageEpoch);
+        Map<Cid, HeldBlocks> created = new LinkedHashMap<>();
+        for (Walked one : walked) {
+            Pin pin = one.request.pin;
+            if (!written.contains(pin.cid())) {
+                requests.remove(pin.cid());
+                one.request.runAlone.run();
+                continue;
+            }
+            LOG.debug("pinned cid={} depth={}", pin.cid(), pin.maxDepth());
+            blocks.pendingPins().pinned(pin.cid(), one.held);
+            created.put(pin.cid(), one.held);
+            if (sizes != null) {
+                sizes.measured(pin, one.bytes);
+            }
+            // Both the start and the end of a pin count.
+            ticks.tick();
+            ticks.tick();
+        }
+        provider.pinned(blocks, created);
+        releaseBlocks();
+    }
+
+    private void completeWhenDurable() {
+        List<CompletableFuture<Void>> results = new ArrayList<>();
+        List<Runnable> marks = new ArrayList<>();
+        requests.forEach((cid, request) -> {
+            if (mayBeDamaged(cid)) {
+                request.runAlone.run();
+            } else {
+                marks.add(pins.beforeSync(cid));
+                results.add(request.result);
+            }
+        });
+        if (!results.isEmpty()) {
+            sync.complete(results, () -> marks.forEach(Runnable::run));
+        }
+    }
+
+    void fail(ClusterException failure) {
+        releaseBlocks();
+        requests.values().forEach(request -> request.result.completeExceptionally(failure));
+    }
+
+    private void releaseBlocks() {
+        walked.forEach(one -> one.held.close());
+        walked.clear();
+    }
+}
