@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -159,6 +160,40 @@ class MetricsTest {
                 .singleElement()
                 .satisfies(line -> assertThat(Double.parseDouble(line.substring(name.length())))
                         .isBetween(99_000.0, 99_999.0));
+    }
+
+    /** At worst the pin set, the node, the tracker and the sizes each write once, and the first two fsync. */
+    @Test
+    void aPinTakesAtMostFourWritesAndTwoFsyncs() throws Exception {
+        int pins = 100;
+        double writes = value("pinion_datastore_writes_total");
+        double fsyncs = value("pinion_datastore_fsyncs_total");
+        TestPeer peer = cluster.peer(0);
+
+        for (int i = 0; i < pins; i++) {
+            // The CID contains its block.
+            assertThat(Rest.send("POST", peer.apiPort(), String.format("/pins/f01550001%02x", i))
+                            .status())
+                    .isEqualTo(200);
+        }
+        Await.until(
+                "all are pinned",
+                PATIENCE,
+                () -> peer.get("/pins?local=true&filter=queued,pinning,error").body(),
+                peer::log);
+
+        int byOtherJobs = 20;
+        assertThat(value("pinion_datastore_writes_total") - writes).isBetween(1.0 * pins, 4.0 * pins + byOtherJobs);
+        assertThat(value("pinion_datastore_fsyncs_total") - fsyncs).isBetween(1.0 * pins, 2.0 * pins + byOtherJobs);
+    }
+
+    private static double value(String name) throws Exception {
+        return get("http://127.0.0.1:" + PORTS.get(0) + "/metrics")
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static Set<String> series(int port) throws Exception {

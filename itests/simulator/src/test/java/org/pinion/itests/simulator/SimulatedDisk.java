@@ -44,11 +44,17 @@ record SimulatedDisk(SimulatedProcess process) implements Datastore {
         if (process.peer.diskFull && batch.purpose() != Purpose.MAKING_ROOM) {
             throw new ClusterException(ErrorCode.STORAGE, "disk full");
         }
+        if (!batch.isEmpty()) {
+            process.peer.diskWrites++;
+            process.peer.fsyncs += durability == Durability.SYNC ? 1 : 0;
+        }
         process.peer.disk.write(batch, durability);
     }
 
     @Override
-    public void sync() {}
+    public void sync() {
+        process.peer.fsyncs++;
+    }
 
     @Override
     public long approximateBytes(Space space) {

@@ -84,6 +84,9 @@ public final class SimulatedPeer {
     public long pinWrites;
     public long calls;
 
+    long diskWrites;
+    long fsyncs;
+
     public final Datastore disk = new TrackerFakes.Store();
 
     private SimulatedProcess process;

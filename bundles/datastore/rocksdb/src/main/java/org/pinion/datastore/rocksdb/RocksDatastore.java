@@ -127,6 +127,8 @@ final class RocksDatastore extends ForwardingDatastore
     public List<Figure> figures() {
         long rate = store.engine().stalledTo();
         return List.of(
+                store.engine().counts().writes(),
+                store.engine().counts().fsyncs(),
                 Figure.gauge(
                         "pinion_datastore_write_stopped", "Whether writes wait for the disk: 1 or 0", rate < 0 ? 1 : 0),
                 Figure.gauge(

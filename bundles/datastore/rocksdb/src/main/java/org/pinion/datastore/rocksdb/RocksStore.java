@@ -58,6 +58,8 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
     private volatile @Nullable String writeFailure;
     private volatile long backgroundErrors;
 
+    private final WriteCounts counts = new WriteCounts();
+
     private record Opening(RocksEngine engine, RocksWriter writer, DiskRoom room, Compactor compactor) {}
 
     @FunctionalInterface
@@ -155,6 +157,7 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
             now.room.check(batch);
             now.writer.write(batch, durability);
         });
+        counts.written(durability);
         if (writeFailure != null) {
             writeFailure = null;
         }
@@ -240,6 +243,10 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
         }
     }
 
+    WriteCounts counts() {
+        return counts;
+    }
+
     TableDamage damage() {
         return damage;
     }
@@ -279,6 +286,7 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
     @Override
     public void sync() {
         change("syncing", now -> now.writer.sync());
+        counts.synced();
     }
 
     @Override
