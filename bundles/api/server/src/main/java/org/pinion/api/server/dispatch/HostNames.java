@@ -29,9 +29,7 @@ final class HostNames {
 
     /** Whether the host is an IP address, a name that no public DNS server resolves because it has no dot, or an allowed name. */
     static boolean isAllowed(String host, List<String> allowed) {
-        if (allowed.contains("*")
-                || host.startsWith("[")
-                || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'))) {
+        if (allowed.contains("*") || host.startsWith("[") || isNumeric(host)) {
             return true;
         }
         String name = (host.endsWith(".") ? host.substring(0, host.length() - 1) : host).toLowerCase(Locale.ROOT);
@@ -40,6 +38,16 @@ final class HostNames {
                         .map(pattern -> pattern.toLowerCase(Locale.ROOT))
                         .anyMatch(pattern ->
                                 pattern.startsWith("*.") ? name.endsWith(pattern.substring(1)) : name.equals(pattern));
+    }
+
+    private static boolean isNumeric(String host) {
+        for (int i = 0; i < host.length(); i++) {
+            char c = host.charAt(i);
+            if (c != '.' && (c < '0' || c > '9')) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Why a request to an API without authentication is refused; null if it is not. A certificate vouches for the name too. */

@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.crdt.dag;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
@@ -41,8 +42,10 @@ public record DagNode(Multihash hash, byte[] bytes, List<Cid> parents, Delta del
 
     /** Creates a node that links to {@code parents}, which must be sorted by their bytes. */
     public static DagNode create(List<Cid> parents, Delta delta) {
-        List<PbLink> links =
-                parents.stream().map(parent -> new PbLink(parent, "", 0)).toList();
+        List<PbLink> links = new ArrayList<>(parents.size());
+        for (Cid parent : parents) {
+            links.add(new PbLink(parent, "", 0));
+        }
         byte[] bytes = DagPb.encode(new PbNode(links, DeltaCodec.encode(delta)));
         return new DagNode(Multihash.sha256(bytes), bytes, parents, delta);
     }

@@ -226,7 +226,12 @@ public final class Replica {
     }
 
     private static Purpose purpose(List<PinOperation> group) {
-        return group.stream().anyMatch(operation -> operation.value() == null) ? Purpose.MAKING_ROOM : Purpose.RECORDS;
+        for (PinOperation operation : group) {
+            if (operation.value() == null) {
+                return Purpose.MAKING_ROOM;
+            }
+        }
+        return Purpose.RECORDS;
     }
 
     private List<PinChange> appendGroup(List<PinOperation> group) {

@@ -119,7 +119,8 @@ final class VersionedPins {
     /** Derives a lineage from elements that are ordered by descending revision. */
     private static Lineage derive(Intent intent, List<StoredElement> from) {
         if (intent == Intent.OPERATOR
-                && from.stream().allMatch(one -> one.lineage().isPlain())) {
+                && (from.isEmpty()
+                        || from.stream().allMatch(one -> one.lineage().isPlain()))) {
             return Lineage.PLAIN;
         }
         List<Long> seen = from.stream()

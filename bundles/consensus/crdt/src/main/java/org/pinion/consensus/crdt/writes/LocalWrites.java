@@ -14,6 +14,7 @@
 package org.pinion.consensus.crdt.writes;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -229,14 +230,16 @@ public final class LocalWrites {
     private void acknowledge(List<PinOperation> group, @Nullable ClusterException failure) {
         // Counted before completing: a caller that has already submitted again would count twice.
         callers = group.size() + queue.size();
-        List<PinOperation> others = group;
+        List<CompletableFuture<Void>> waiting = new ArrayList<>(group.size());
+        for (PinOperation operation : group) {
+            waiting.add(operation.done());
+        }
         PinOperation caller = inline;
-        if (caller != null && group.contains(caller)) {
+        if (caller != null && waiting.remove(caller.done())) {
             // The inline caller has not received its future yet, so no callback can block the lane.
             Answers.completeNow(List.of(caller.done()), failure);
-            others = group.stream().filter(one -> !one.equals(caller)).toList();
         }
-        answers.complete(others.stream().map(PinOperation::done).toList(), failure);
+        answers.complete(waiting, failure);
     }
 
     private void waitForStore() {
