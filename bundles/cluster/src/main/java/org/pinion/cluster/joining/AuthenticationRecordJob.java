@@ -15,6 +15,7 @@ package org.pinion.cluster.joining;
 
 import java.time.Duration;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.common.features.InstalledFeatures;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterPolicy;
@@ -36,6 +37,7 @@ final class AuthenticationRecordJob {
     private final Part<ApiAuthentication> server;
     private final TableRows<String> facts;
     private final TableRows<String> policy;
+    private final TableRows<String> tokens;
     private final Job job;
 
     AuthenticationRecordJob(LocalPeer peer) {
@@ -43,6 +45,7 @@ final class AuthenticationRecordJob {
         server = peer.part(ApiAuthentication.class);
         facts = Table.of(ApiAuthentication.TABLE, RowCodec.TEXT).open(peer.parts());
         policy = Table.of(ClusterPolicy.TABLE, RowCodec.TEXT).open(peer.parts());
+        tokens = Table.of("tokens", RowCodec.TEXT).open(peer.parts());
         job = peer.job("access.required", JobScope.EVERY_PEER)
                 .needs(config, server, facts.storage(), peer.part(Datastore.class))
                 .build(run -> step());
@@ -51,6 +54,7 @@ final class AuthenticationRecordJob {
     void start() {
         facts.listen(key -> job.retryNow());
         policy.listen(key -> job.retryNow());
+        tokens.listen(key -> job.retryNow());
         server.listen(this::serverChanged);
         serverChanged();
         job.wake();
@@ -68,9 +72,15 @@ final class AuthenticationRecordJob {
         ApiAuthentication running = server.now();
         if (running != null
                 && (policy.contains(ClusterPolicy.OIDC_ROW)
+                        || hasTokensThatNobodyChecks()
                         || (config.get().joining().closedUntilJoined() && facts.contains(REQUIRED)))) {
             running.require();
         }
+    }
+
+    /** The bundle of the users closes the APIs at the first token. A peer without it must not stay open instead. */
+    private boolean hasTokensThatNobodyChecks() {
+        return InstalledFeatures.lacks(getClass(), "pinion-access-users") && !tokens.isEmpty();
     }
 
     private Next step() {

@@ -232,7 +232,7 @@ public final class PeerInitializer {
             randomPorts();
         }
         applyEnvironment();
-        features();
+        features(); // refuses unknown names
         publicNetwork();
         secret();
         peers();

@@ -86,8 +86,8 @@ public final class RunningFeatures implements FeatureSettings {
                 .map(Section::label)
                 .filter(label ->
                         before.lacks(label) && !now.selection().features().lacks(label) && !now.runs(label))
-                .map(label ->
-                        label + " is installed, and runs once it has a section: cluster:config-set " + label + " '{}'")
+                .map(label -> label + " is installed, and runs once it has a section: cluster:config-set " + label
+                        + " '{}'; cluster:config-save")
                 .toList();
     }
 }

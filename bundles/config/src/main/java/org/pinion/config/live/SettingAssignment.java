@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.features.FeatureCatalog;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.policy.AppliedPolicy;
@@ -41,6 +42,7 @@ final class SettingAssignment {
     private static final String OVERRIDE_HINT =
             "this overrides the cluster policy until the peer restarts or the policy changes, and cannot be saved";
     private static final String NULL = "null";
+    private static final String MDNS = "pinion-libp2p-mdns";
 
     private final ConfigRevision running;
     private final ConfigDocument document;
@@ -117,6 +119,10 @@ final class SettingAssignment {
         }
         if (after.runs(label)) {
             after.selection().features().advice(label).ifPresent(reports::add);
+        }
+        if (names.contains("cluster.mdns_interval")
+                && !after.selection().features().installed().contains(MDNS)) {
+            reports.add(FeatureCatalog.needs("mDNS", MDNS));
         }
         reports.addAll(warnings);
         return String.join("; ", reports);

@@ -784,4 +784,51 @@ class RunningConfigTest {
         assertThat(running.show("api.restapi")).contains("/ip4/127.0.0.1/tcp/9094");
         assertThatThrownBy(() -> running.show("informer.none")).hasMessageContaining("no section informer.none");
     }
+
+    @Test
+    void aChangeOfFeaturesIsSavedFirstAndLeavesOtherEditsWhereTheyAre() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        RunningConfig running = start(peer);
+        running.set("cluster.peername", "unsaved");
+        peer.set("informer/disk/metric_ttl", "\"7s\"");
+
+        new RunningFeatures(running)
+                .change(
+                        List.of("-self-healing"),
+                        () -> assertThat(Files.readString(peer.service()))
+                                .contains("-self-healing", "7s")
+                                .doesNotContain("unsaved"));
+
+        assertThat(running.current().runs("maintenance.trash")).isFalse();
+        assertThatThrownBy(() -> running.set("maintenance.trash.retention", "1h"))
+                .hasMessageContaining("feature:install pinion-maintenance-trash");
+        assertThat(running.reload()).hasSize(2);
+        assertThat(running.save()).content().contains("-self-healing", "7s", "unsaved");
+    }
+
+    @Test
+    void aFailedDeploymentIsNotRecorded() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        RunningFeatures features = new RunningFeatures(start(peer));
+
+        assertThatThrownBy(() -> features.change(List.of("-console"), () -> {
+                    throw new IllegalStateException("unresolved");
+                }))
+                .hasMessage("unresolved");
+
+        assertThat(features.current().entries()).isEmpty();
+        assertThat(peer.service()).content().doesNotContain("-console");
+    }
+
+    @Test
+    void aChangeOfFeaturesThatCannotBeSavedSaysSo() throws Exception {
+        RunningFeatures features =
+                new RunningFeatures(start(PeerDir.fresh(dir), Map.of("CLUSTER_FEATURES", "-users"), DaemonFlags.NONE));
+
+        assertThat(features.change(List.of("-console"), () -> ""))
+                .singleElement()
+                .asString()
+                .contains("not saved", "CLUSTER_FEATURES overrides", "-users,-console");
+        assertThat(features.current().features()).doesNotContain("pinion-api-webui");
+    }
 }

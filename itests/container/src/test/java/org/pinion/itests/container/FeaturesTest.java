@@ -18,6 +18,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +76,20 @@ class FeaturesTest {
             assertThat(bundles(peer)).isEqualTo(bundles);
 
             aFeatureThatOthersNeedIsRefusedAsThePageShows(peer);
+            aRemovalOutlastsKarafsCache(peer, proxy);
+        }
+    }
+
+    /** A proxy that started even for a moment would find its port taken, which ends the peer. */
+    private void aRemovalOutlastsKarafsCache(TestPeer peer, int proxy) throws IOException {
+        shell(peer, "feature:uninstall " + FEATURE);
+        peer.kill();
+        Files.move(peer.folder().resolve("pinion/karaf"), folder.resolve("earlier-karaf"));
+
+        try (ServerSocket taken = new ServerSocket()) {
+            taken.bind(new InetSocketAddress("127.0.0.1", proxy));
+            peer.start();
+            awaitInstalled(peer, features -> features.contains("pinion-api-gateway") && !features.contains(FEATURE));
         }
     }
 

@@ -254,4 +254,14 @@ class PeerFolderTest {
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
+
+    @Test
+    void neitherACacheNorATemplateWithOtherFeaturesIsUsed() throws IOException {
+        Path template = train();
+        PeerFolder.prepare(home, dir, template, any -> true);
+
+        assertThat(PeerFolder.prepare(home, dir, template, any -> false).featuresChanged())
+                .isTrue();
+        assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
+    }
 }
