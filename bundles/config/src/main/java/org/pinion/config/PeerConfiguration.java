@@ -50,6 +50,7 @@ import org.pinion.config.live.RunningFeatures;
 import org.pinion.config.live.RunningPolicy;
 import org.pinion.config.live.SectionPublisher;
 import org.pinion.config.live.ServiceFileSecrets;
+import org.pinion.config.live.StandbyBundles;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.FeatureSelection;
@@ -91,6 +92,7 @@ public final class PeerConfiguration {
     private final ConfigLog events = new ConfigLog();
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
     private final Parts parts;
+    private final StandbyBundles standby;
     private @Nullable BundleSchemas schemas;
     private @Nullable ClusterConfig offered;
     private @Nullable ServiceRegistration<?> cluster;
@@ -100,6 +102,7 @@ public final class PeerConfiguration {
     public PeerConfiguration(BundleContext context, @Reference ConfigurationAdmin admin) {
         this.context = context;
         parts = new Parts(context);
+        standby = new StandbyBundles(context);
         String folder = context.getProperty(DaemonFlags.FOLDER);
         if (folder == null || folder.isBlank()) {
             events.noFolder();
@@ -128,7 +131,11 @@ public final class PeerConfiguration {
         }
         PeerSecrets secrets = new PeerSecrets(identity, clusterSecrets);
         first.selection().store().ifPresent(store -> events.datastore(store.factory(), store.section()));
-        SectionPublisher publisher = new SectionPublisher(admin, secrets, events);
+        // Another Karaf has its own start levels, and the training run's bundle cache serves peers with any choice.
+        if (context.getProperty(DaemonFlags.DAEMON) != null && context.getProperty("pinion.training") == null) {
+            standby.open(first.selection().needed().values());
+        }
+        SectionPublisher publisher = new SectionPublisher(admin, secrets, events, standby::choose);
         RunningConfig.Targets targets =
                 new RunningConfig.Targets(publisher, this::offer, new FrameworkComponentWatch(context, admin));
         RunningConfig started = new RunningConfig(first, flags.afterStart(), targets, events);
@@ -243,6 +250,7 @@ public final class PeerConfiguration {
             schemas.close();
         }
         registrations.forEach(PeerConfiguration::unregister);
+        standby.close();
         parts.close();
         ServiceRegistration<?> last = cluster;
         if (last != null) {

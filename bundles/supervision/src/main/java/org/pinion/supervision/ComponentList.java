@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.annotations.Activate;
@@ -53,6 +54,7 @@ public final class ComponentList implements Components {
             Comparator.comparing(Row::type).thenComparing(Row::implementation).thenComparing(Row::bundleId);
 
     private static final int SATISFIED = 2;
+    private static final int LAST_START_LEVEL = 100;
 
     private final BundleContext context;
     private final ServiceComponentRuntime runtime;
@@ -121,6 +123,7 @@ public final class ComponentList implements Components {
             String name = String.valueOf(one.file().getFileName());
             rows.add(new Row(ComponentTypes.UNKNOWN, name, "", -1, State.FAILED, Instant.EPOCH, one.reason()));
         }
+        rows.addAll(onStandby(described));
         rows.addAll(unprovided(described));
         rows.addAll(leaking(stacks));
         rows.sort(ORDER);
@@ -241,6 +244,31 @@ public final class ComponentList implements Components {
             case ComponentConfigurationDTO.FAILED_ACTIVATION -> State.FAILED;
             default -> State.WAITING;
         };
+    }
+
+    /** Implementations that were not chosen: {@code config} has moved their bundles beyond the last start level. */
+    private List<Row> onStandby(Set<String> described) {
+        List<Row> rows = new ArrayList<>();
+        for (Bundle bundle : context.getBundles()) {
+            String pid = String.valueOf(bundle.getSymbolicName());
+            String type = ComponentTypes.ofPid(pid);
+            BundleStartLevel level =
+                    type.isEmpty() || described.contains(pid) || bundle.getState() == Bundle.UNINSTALLED
+                            ? null
+                            : bundle.adapt(BundleStartLevel.class);
+            if (level != null && level.isPersistentlyStarted() && level.getStartLevel() > LAST_START_LEVEL) {
+
+                rows.add(new Row(
+                        type,
+                        ComponentTypes.implementation(type, pid),
+                        label(bundle),
+                        bundle.getBundleId(),
+                        State.OFF,
+                        Instant.EPOCH,
+                        "no configuration " + pid));
+            }
+        }
+        return rows;
     }
 
     /** Sections that no installed component takes. */

@@ -28,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
@@ -55,10 +56,15 @@ public final class FrameworkComponentWatch implements ComponentWatch {
 
     @Override
     public List<String> pids() {
+        Stream<String> standby = Stream.of(context.getBundles())
+                .filter(StandbyBundles::isOnStandby)
+                .map(Bundle::getSymbolicName);
         return call(
                         ServiceComponentRuntime.class,
-                        runtime -> runtime.getComponentDescriptionDTOs().stream()
-                                .flatMap(description -> Stream.of(description.configurationPid))
+                        runtime -> Stream.concat(
+                                        standby,
+                                        runtime.getComponentDescriptionDTOs().stream()
+                                                .flatMap(description -> Stream.of(description.configurationPid)))
                                 .sorted()
                                 .distinct()
                                 .toList())

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -52,13 +53,15 @@ public final class SectionPublisher {
     private final ConfigurationAdmin admin;
     private final ConfigLog log;
     private final PeerSecrets secrets;
+    private final Consumer<String> beforePut;
     /** The properties that each configuration should have, by PID. */
     private final Map<String, Map<String, Object>> published = new ConcurrentHashMap<>();
 
     private final Map<String, Long> revisions = new HashMap<>();
 
-    /** Writes properties to {@code admin} and secret values to {@code secrets}. */
-    public SectionPublisher(ConfigurationAdmin admin, PeerSecrets secrets, ConfigLog log) {
+    /** Writes properties to {@code admin} and secret values to {@code secrets}, after passing the PID to {@code beforePut}. */
+    public SectionPublisher(ConfigurationAdmin admin, PeerSecrets secrets, ConfigLog log, Consumer<String> beforePut) {
+        this.beforePut = beforePut;
         this.admin = admin;
         this.secrets = secrets;
         this.log = log;
@@ -96,6 +99,7 @@ public final class SectionPublisher {
     /** Creates or updates one configuration. */
     void put(ActiveSection section) throws IOException {
         String pid = section.pid();
+        beforePut.accept(pid);
         boolean changed = secrets.accept(section);
         long revision = revisions.merge(pid, changed && revisions.containsKey(pid) ? 1L : 0L, Long::sum);
         Map<String, Object> wanted = new TreeMap<>(section.properties());

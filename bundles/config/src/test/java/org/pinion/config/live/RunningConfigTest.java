@@ -94,7 +94,7 @@ class RunningConfigTest {
         secrets = new PeerSecrets(loaded.identity(), new ClusterSecrets("", "", ""));
         ConfigRevision first = ConfigRevision.first(loaded, flags);
         assertThat(first.faults()).isEmpty();
-        SectionPublisher publisher = new SectionPublisher(framework.admin(), secrets, events);
+        SectionPublisher publisher = new SectionPublisher(framework.admin(), secrets, events, pid -> {});
         RunningConfig running = new RunningConfig(
                 first, flags, new RunningConfig.Targets(publisher, offered::add, new FakeComponents()), events);
         running.start();

@@ -63,8 +63,10 @@ class RoleMatrixTest {
     private static final Path PAGE = Path.of("../../docs/reference/roles.md");
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> ROLES = List.of("none", "read", "add", "own", "manage", "admin");
+    /** Bundles at level 170 are alternatives that were not chosen. */
     private static final Pattern STARTING =
-            Pattern.compile("(Installed|Resolved|Starting).*org\\.pinion\\.(?!.*Hosts)");
+            Pattern.compile("(Installed|Resolved|Starting)(?!\\W+170 ).*org\\.pinion\\.(?!.*Hosts)");
+
     private static final String MONITOR_KEY = "key-of-the-monitoring-system-0123456789";
 
     /** The names of the operator's pins, which callers who are limited to their own pins must never see. */

@@ -56,6 +56,16 @@ class FeaturesTest {
             awaitInstalled(peer, features -> features.contains(FEATURE));
             Map<String, String> before = ComponentRows.of(peer).startsExceptOf(BUNDLE);
             List<String> bundles = bundles(peer);
+            assertThat(bundles)
+                    .as("what was not chosen is not started")
+                    .filteredOn(line -> line.matches(".*org\\.pinion\\..*\\.(raft|mvstore|ipfshttp)\\b.*"))
+                    .hasSize(3)
+                    .noneMatch(line -> line.contains("Active"));
+            assertThat(ComponentRows.of(peer)
+                            .row("consensus", "raft")
+                            .path("state")
+                            .asText())
+                    .isEqualTo("off");
 
             shell(peer, "feature:uninstall " + FEATURE);
             awaitProxy(peer, proxy, false);

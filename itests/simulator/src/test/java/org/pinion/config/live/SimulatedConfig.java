@@ -64,7 +64,8 @@ public final class SimulatedConfig {
                 Map.of("listConfigurations", filter -> null, "getConfiguration", pid -> discarding));
         ConfigLog log = new ConfigLog();
         RunningConfig.Targets targets = new RunningConfig.Targets(
-                new SectionPublisher(admin, new PeerSecrets(loaded.identity(), new ClusterSecrets("", "", "")), log),
+                new SectionPublisher(
+                        admin, new PeerSecrets(loaded.identity(), new ClusterSecrets("", "", "")), log, pid -> {}),
                 cluster -> changed.run(),
                 components(peer));
         running = new RunningConfig(first, DaemonFlags.NONE, targets, log);
