@@ -16,8 +16,10 @@
     <delete dir="${dist}/data" />
     <delete dir="${dist}/deploy" />
 
+    <!-- No bundle of a peer needs these two, and each would read the table of contents of every jar and keep it in memory. -->
+    <replaceregexp file="${dist}/etc/startup.properties" flags="g" match="((?:felix\.metatype|configurator)-[0-9.]+\.jar) = [0-9]+" replace="\1 = 191" />
     <!-- A peer that started before has its bundles: what only installs them can wait until the APIs answer. -->
-    <replaceregexp file="${dist}/etc/startup.properties" flags="g" match="((?:pax-url-aether|felix\.metatype|felix\.coordinator|configurator|johnzon|cm\.json|config\.core|plugin\.interpolation|jansi)-[0-9.]+\.jar) = [0-9]+" replace="\1 = 91" />
+    <replaceregexp file="${dist}/etc/startup.properties" flags="g" match="((?:pax-url-aether|felix\.coordinator|johnzon|cm\.json|config\.core|plugin\.interpolation|jansi)-[0-9.]+\.jar) = [0-9]+" replace="\1 = 91" />
     <replaceregexp file="${dist}/etc/startup.properties" match="(features\.core-[0-9.]+\.jar) = [0-9]+" replace="\1 = 92" />
 
     <copy todir="${dist}/etc" overwrite="true">

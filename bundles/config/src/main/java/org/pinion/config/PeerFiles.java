@@ -24,6 +24,7 @@ import org.pinion.config.check.DatastoreFolderCheck;
 import org.pinion.config.check.GoDatastoreCheck;
 import org.pinion.config.check.UnauthenticatedListeners;
 import org.pinion.config.check.UnsupportedListenAddresses;
+import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.identity.IdentityFile;
@@ -72,7 +73,9 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
         } catch (IllegalArgumentException e) {
             return new Reading(List.of(LoadedConfig.text(e)), List.of(), List.of(), Optional.empty());
         }
-        LoadedConfig loaded = LoadedConfig.of(folder, environment, daemon);
+        LoadedConfig loaded = flags.containsKey(DaemonFlags.LAUNCHING) && IdentityFile.isPlausible(folder, environment)
+                ? LoadedConfig.withoutIdentity(folder, environment, daemon, JarSchemas.of(folder))
+                : LoadedConfig.of(folder, environment, daemon);
         ComponentSelection selection = ComponentSelection.of(loaded, daemon);
         List<String> notes = new ArrayList<>(loaded.notes());
         loaded.schema().problems().forEach(problem -> notes.add("warning: " + problem));

@@ -16,6 +16,7 @@ package org.pinion.config.identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.ipld.multiformats.PublicKey;
 import org.pinion.spi.config.TextFile;
 
 /**
@@ -35,6 +37,11 @@ import org.pinion.spi.config.TextFile;
 public record IdentityFile(PeerId id, PrivateKey key) {
     public static final String FILE = "identity.json";
     private static final String WRONG_ENVIRONMENT = "applying environment variables to the identity: ";
+
+    /** The start of a libp2p key message of the type Ed25519. The seed and the public key follow. */
+    private static final byte[] ED25519_HEADER = {0x08, 0x01, 0x12, 0x40};
+
+    private static final int ED25519_HALF_BYTES = 32;
 
     public static IdentityFile generate() {
         PrivateKey key = PrivateKey.generate(KeyType.ED25519);
@@ -62,6 +69,29 @@ public record IdentityFile(PeerId id, PrivateKey key) {
             identity = inService(service, file);
         }
         return identity.withEnvironment(environment);
+    }
+
+    /**
+     * Whether identity.json counts and has an Ed25519 key whose public half is that of its ID. Unlike {@link #load}, this does not
+     * derive the public half from the seed: outside the framework, that makes Java verify BouncyCastle's signed jar.
+     */
+    public static boolean isPlausible(Path folder, Map<String, String> environment) {
+        if (environment.containsKey("CLUSTER_ID") || environment.containsKey("CLUSTER_PRIVATEKEY")) {
+            return false;
+        }
+        try {
+            Map<String, @Nullable Object> json = JsonTree.parseObject(TextFile.read(folder.resolve(FILE)));
+            byte[] message = Base64.getDecoder().decode(text(json, "private_key"));
+            int header = ED25519_HEADER.length;
+            return message.length == header + 2 * ED25519_HALF_BYTES
+                    && Arrays.equals(message, 0, header, ED25519_HEADER, 0, header)
+                    && PeerId.parse(text(json, "id"))
+                            .matches(PublicKey.of(
+                                    KeyType.ED25519,
+                                    Arrays.copyOfRange(message, header + ED25519_HALF_BYTES, message.length)));
+        } catch (IOException | IllegalArgumentException reportedByLoad) {
+            return false;
+        }
     }
 
     /** Returns true if the folder has no identity.json. */

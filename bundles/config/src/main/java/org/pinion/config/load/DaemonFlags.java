@@ -52,6 +52,9 @@ public record DaemonFlags(
     /** Framework property that is there when our own launcher runs the peer. */
     public static final String DAEMON = "pinion.daemon";
 
+    /** Flag of the launcher's check, after which the bundle reads the files again before anything listens. */
+    public static final String LAUNCHING = "pinion.launching";
+
     public static final DaemonFlags NONE =
             new DaemonFlags(List.of(), false, false, false, false, false, false, "", "", "", "");
 

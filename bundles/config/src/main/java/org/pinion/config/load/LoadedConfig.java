@@ -96,6 +96,12 @@ public final class LoadedConfig {
 
     /** Does the same with a given schema. */
     public static LoadedConfig of(Path folder, Map<String, String> environment, DaemonFlags flags, Schema schema) {
+        return withoutIdentity(folder, environment, flags, schema).readIdentity();
+    }
+
+    /** Does the same without reading identity.json. */
+    public static LoadedConfig withoutIdentity(
+            Path folder, Map<String, String> environment, DaemonFlags flags, Schema schema) {
         List<String> notes = new ArrayList<>();
         LoadedConfig loaded = of(folder, environment, flags, schema, PolicyCache.read(folder, notes));
         loaded.notes.addAll(notes);
@@ -112,7 +118,6 @@ public final class LoadedConfig {
             loaded.sourceUnavailable = e instanceof RemoteConfigSource.SourceUnavailableException;
             loaded.faults.add(text(e));
         }
-        loaded.readIdentity();
         return loaded;
     }
 
@@ -136,7 +141,8 @@ public final class LoadedConfig {
 
     /** Reads the files again, with the schema that {@link #with} would use. */
     public LoadedConfig reread(DaemonFlags flags) {
-        return tolerant(with -> of(folder, environment, flags, with, policy.layer()));
+        return tolerant(
+                with -> of(folder, environment, flags, with, policy.layer()).readIdentity());
     }
 
     /** Returns another configuration of the same folder, environment and identity. */
@@ -200,15 +206,16 @@ public final class LoadedConfig {
         return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     }
 
-    private void readIdentity() {
+    private LoadedConfig readIdentity() {
         try {
             if (!Files.isDirectory(folder)) {
-                return; // service.json's fault says it already
+                return this; // service.json's fault says it already
             }
             identity = IdentityFile.load(folder, environment, json);
         } catch (IOException | IllegalArgumentException e) {
             faults.add(text(e));
         }
+        return this;
     }
 
     private void readLayers(ServiceFile.Raw raw) {

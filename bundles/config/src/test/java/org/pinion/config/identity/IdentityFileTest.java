@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.config.PeerDir;
 import org.pinion.config.PeerFiles;
+import org.pinion.config.load.DaemonFlags;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -143,5 +144,22 @@ class IdentityFileTest {
         assertThat(identity.toString())
                 .doesNotContain(base64(identity.key()))
                 .contains(identity.id().toString());
+    }
+
+    @Test
+    void theLauncherLeavesOnlyADamagedSeedToTheStartingPeer() throws Exception {
+        PeerDir peer = PeerDir.fresh(dir);
+        Map<String, String> launching = Map.of(DaemonFlags.LAUNCHING, "true");
+        IdentityFile identity = IdentityFile.generate();
+        for (int position = 0; position < identity.key().marshal().length; position += 3) {
+            byte[] damaged = identity.key().marshal();
+            damaged[position] ^= 1;
+            write(identity.toFile()
+                    .replace(base64(identity.key()), Base64.getEncoder().encodeToString(damaged)));
+            boolean isInSeed = position >= 4 && position < 36;
+
+            assertThat(peer.read(launching).faults()).hasSize(isInSeed ? 0 : 1);
+            assertThat(peer.faults()).hasSize(1);
+        }
     }
 }

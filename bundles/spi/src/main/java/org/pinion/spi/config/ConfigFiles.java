@@ -45,7 +45,8 @@ public interface ConfigFiles {
      *
      * @param environment the process environment, for {@code CLUSTER_*}
      * @param flags the daemon's flags as framework properties, for example {@code pinion.consensus} to {@code crdt};
-     *     {@code pinion.daemon} is there when a peer is about to start, which refuses more than the other commands
+     *     {@code pinion.daemon} is there when a peer is about to start, which refuses more than the other commands;
+     *     with {@code pinion.launching}, the last check of the private key may be left to the starting peer
      */
     Reading read(Path folder, Map<String, String> environment, Map<String, String> flags) throws IOException;
 

@@ -50,9 +50,11 @@ class ClassArchiveTest {
         assertThat(loaded).filteredOn(line -> line.contains(" org.pinion.")).hasSizeGreaterThan(1000);
         assertThat(loaded)
                 .filteredOn(line -> line.contains("source: jar:") || line.contains("source: file:"))
-                // No archive takes picocli's classes, which are of Java 5, or those that the launcher loads from a
-                // signed jar.
-                .filteredOn(line -> !line.contains("/info/picocli/") && !line.contains("/org/bouncycastle/"))
+                // No archive takes picocli's classes, which are of Java 5.
+                .filteredOn(line -> !line.contains("/info/picocli/"))
                 .hasSizeLessThan(MAX_FROM_JARS);
+        assertThat(loaded)
+                .as("no signed jar is verified")
+                .noneMatch(line -> line.contains(" sun.security.pkcs.PKCS7 "));
     }
 }

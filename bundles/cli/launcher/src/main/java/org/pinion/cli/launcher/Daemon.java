@@ -15,11 +15,10 @@ package org.pinion.cli.launcher;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.pinion.ipld.multiformats.KeyType;
-import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.config.ConfigFiles;
 import org.pinion.spi.config.ConfigFiles.Reading;
 
@@ -28,17 +27,10 @@ public final class Daemon {
     /** Flag that makes this terminal the shell of the peer, if it is {@code true}. */
     public static final String SHELL = "pinion.shell";
 
-    private Daemon() {}
+    /** Flag of {@link ConfigFiles#read} that keeps BouncyCastle, whose signature Java would verify, out of the launcher. */
+    static final String LAUNCHING = "pinion.launching";
 
-    /**
-     * Starts loading BouncyCastle on another thread, and returns at once. {@link #run} needs it to check the peer's key, and Java
-     * verifies the signature of its jar for a fifth of a second, which can pass while the caller reads its command line.
-     */
-    public static void preloadCryptography() {
-        Thread thread = new Thread(() -> PrivateKey.generate(KeyType.ED25519), "pinion-launcher-preload");
-        thread.setDaemon(true);
-        thread.start();
-    }
+    private Daemon() {}
 
     /**
      * Locks the folder, checks its configuration, and runs the peer until a signal ends it. Nothing listens before all of it
@@ -74,7 +66,9 @@ public final class Daemon {
 
     private static Reading check(Surroundings surroundings, Path folder, Map<String, String> flags) throws IOException {
         ConfigFiles files = Providers.configFiles();
-        Reading reading = files.read(folder, surroundings.environment(), flags);
+        Map<String, String> launching = new HashMap<>(flags);
+        launching.put(LAUNCHING, "true");
+        Reading reading = files.read(folder, surroundings.environment(), launching);
         reading.notes().stream().filter(note -> note.startsWith("NOTICE")).forEach(surroundings.err()::println);
         if (reading.faults().isEmpty() && keepRemovals(surroundings, folder, flags, reading)) {
             reading = files.read(folder, surroundings.environment(), flags);

@@ -60,7 +60,7 @@ final class KarafLauncher {
     /** Start level from which on bundles of ours run; see the features. */
     private static final int FIRST_OF_OURS = 50;
 
-    private final Main main = new Main(new String[0]);
+    private final Main main = new KarafMain();
 
     private final Runnable storeOpened;
 

@@ -16,7 +16,6 @@ package org.pinion.cli.service;
 import java.util.List;
 import java.util.OptionalInt;
 import org.pinion.cli.launcher.CompletionCommand;
-import org.pinion.cli.launcher.Daemon;
 import org.pinion.cli.launcher.HelpCommand;
 import org.pinion.cli.launcher.Program;
 import org.pinion.cli.launcher.Surroundings;
@@ -42,9 +41,6 @@ public final class Main {
 
     /** Starts the program and ends the process. */
     public static void main(String[] arguments) {
-        if (List.of(arguments).contains("daemon")) {
-            Daemon.preloadCryptography();
-        }
         Program.runProcess(surroundings -> run(surroundings, arguments));
     }
 
