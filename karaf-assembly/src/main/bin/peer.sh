@@ -13,7 +13,10 @@
 # Sourced by the programs that run peers, before run.sh: the options of Java for a peer, or for a command about one.
 #
 # In: $program_is_peer = not empty if this process is to run a peer.
-# Out: $program_jvm, $program_starter, $program_store
+# Out: $program_jvm, $program_starter, $program_store, $program_training
+
+# All of a class archive becomes resident, so a peer has one without the classes of the other commands.
+program_training=(commands peer)
 
 # Everything is compiled once, by the quick compiler, but for cryptography and what every byte or packet passes.
 # Java has no option that says so without printing a line. So methods go from the interpreter straight to the optimising
@@ -42,11 +45,14 @@ quick_compiler() {
 # The optimising compiler waits ten times as long as usual: it does not compete with a start, and knows more of what it
 # compiles. It inlines less compiled code: a sixth less of its time, and nothing lost by it in the benchmarks. TLS and SHA-256 do
 # not wait.
+# Java raises the quick compiler's threshold for every few methods in its queue. All methods of a request become hot at the same
+# moment, so without a large Tier3LoadFeedback half of them are still interpreted after 2,000 requests.
 full_compiler() {
     local class
     compiler=(
         -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
         -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:InlineSmallCode=1000
+        -XX:Tier3LoadFeedback=1000
     )
     for class in com.sun.crypto.provider.{GHASH,CounterMode,GCTR} sun.security.provider.{DigestBase,SHA2}; do
         compiler+=("-XX:CompileCommand=CompileThresholdScaling,$class::*,0.002")
@@ -70,7 +76,7 @@ if [ -n "$program_is_peer" ]; then
     # Netty's usual allocator frees large buffers and clears new ones all the time; the other keeps pieces of a megabyte,
     # and each thread the buffers that it reads into.
     # Netty's leak detection records a stack trace for a sample of the buffers; it is a tool for development.
-    # One provider of locales is enough: Java lists those of each one when the APIs start.
+    # A peer formats only in English, which needs no provider of locales; Jetty would list a thousand locales when it starts.
     # shellcheck disable=SC2206 # options are separated by blanks
     program_jvm=(
         -XX:+UseSerialGC -Xms96m -Xmx256m -XX:NewSize=40m -XX:MaxNewSize=72m -XX:NewRatio=1 -XX:SurvivorRatio=2
@@ -79,10 +85,10 @@ if [ -n "$program_is_peer" ]; then
         -XX:CompileCommand=quiet "${compiler[@]}"
         -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
         -Dio.netty.allocator.maxCachedBufferCapacity=524288 -Dio.netty.allocator.normalCacheSize=2
-        -Dio.netty.leakDetection.level=disabled
+        -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false
         # By default Java withholds the password in HTTPS_PROXY from the proxy.
         -Djdk.http.auth.tunneling.disabledSchemes=
-        -Djava.awt.headless=true -Dfile.encoding=UTF-8 -Djava.locale.providers=CLDR
+        -Djava.awt.headless=true -Dfile.encoding=UTF-8 -Djava.locale.providers=SPI
         ${PINION_JAVA_OPTS:-}
     )
     # A shell switches INT off for what a script starts with &. Java leaves it so, and no shell can switch it on again.

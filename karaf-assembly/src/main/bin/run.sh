@@ -15,7 +15,8 @@
 #
 # In: $1 = name of the program, $program_main = its main class, $program_jvm = its options for Java, $program_starter = a
 # command that starts Java, if it needs one, $program_base = the program whose class path and archive it uses, if not its own,
-# $program_store = not empty if it reads the store of a stopped peer.
+# $program_store = not empty if it reads the store of a stopped peer, $program_is_peer = not empty if it runs a peer,
+# $program_training = the archives that its training makes, in this order.
 
 program=$1
 shift
@@ -86,8 +87,8 @@ fi
 
 release=
 { read -r -d '' release <"$java_home/release"; } 2>/dev/null || true
-java_version=17
-[[ $release =~ JAVA_VERSION=\"([0-9]+) ]] && java_version=${BASH_REMATCH[1]}
+java_version=17 java_update=0
+[[ $release =~ JAVA_VERSION=\"([0-9]+)(\.0\.([0-9]+))? ]] && java_version=${BASH_REMATCH[1]} java_update=${BASH_REMATCH[3]:-0}
 if ((java_version < 17)); then
     echo "$program: $java is Java $java_version: install a JDK 17 or newer, or set JAVA_HOME to one" >&2
     exit 1
@@ -97,7 +98,8 @@ read -r hash _ < <(printf '%s\n' "$home" "$java" "$release" "$stamp" | cksum)
 # Without HOME, as in some services, the system knows the user's folder.
 user_home=${HOME:-~}
 cache=${XDG_CACHE_HOME:-$user_home/.cache}/pinion/$hash
-archive=$cache/$base.jsa
+archive=$cache/$base-commands.jsa
+[ -z "${program_is_peer:-}" ] || archive=$cache/$base-peer.jsa
 command=("$java")
 link=$cache/bin/$program
 
@@ -121,7 +123,17 @@ if ((java_version >= 25)); then
     program_jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "${program_jvm[@]}")
 fi
 
-if [ "$archive" -nt "$home/lib/programs/stamp" ]; then
+# A peer returns to the system what its compilers and libraries have freed. Earlier updates of Java may lack the option.
+if [[ -n ${program_is_peer:-} && $OSTYPE == linux-gnu* ]] &&
+    ((java_version >= 23 || java_version == 21 && java_update >= 7 || java_version == 17 && java_update >= 15)); then
+    program_jvm=(-XX:TrimNativeHeapInterval=5000 "${program_jvm[@]}")
+fi
+
+if [ -n "${PINION_TRAINING:-}" ]; then
+    program_jvm+=(-XX:"$training_option=$PINION_TRAINING")
+    # Unless the archive holds profiles, the optimizing compiler would only delay the training.
+    ((java_version >= 25)) || program_jvm+=(-XX:TieredStopAtLevel=1)
+elif [ "$archive" -nt "$home/lib/programs/stamp" ]; then
     program_jvm+=(-XX:"$archive_option=$archive")
     if [ -n "${program_store:-}" ]; then
         # The library of the datastore's engine is unpacked there; without it each command would unpack its own.
@@ -130,21 +142,21 @@ if [ "$archive" -nt "$home/lib/programs/stamp" ]; then
             break
         done
     fi
-elif [ -n "${PINION_TRAINING:-}" ]; then
-    # This is the run that makes the archive.
-    program_jvm+=(-XX:"$training_option=$PINION_TRAINING")
 elif mkdir "$cache/$base.lock" 2>/dev/null; then
     (
         trap 'rm -rf "$cache/$base.lock"' EXIT
-        PINION_TRAINING=$cache/$base.lock/jsa PINION_TRAINING_DIR=$cache/$base.lock/dir \
-            nice "$home/bin/$base" "${program_training[@]}"
+        for kind in "${program_training[@]}"; do
+            [ -d "$cache/$base.lock" ] || exit
+            PINION_TRAINING=$cache/$base.lock/$base-$kind.jsa PINION_TRAINING_DIR=$cache/$base.lock/dir \
+                nice "$home/bin/$base" "$kind"
+        done
         # The bundles it installed, for the first start of new peers.
         data=$cache/$base.lock/dir/pinion/karaf/data
         if [ -e "$data/booted" ]; then
             rm -rf "$cache/karaf"
             mv "$data" "$cache/karaf"
         fi
-        mv -f "$cache/$base.lock/jsa" "$archive"
+        mv -f "$cache/$base.lock"/*.jsa "$cache"
         # What earlier builds in the same place left behind, and programs that are gone; another Java has its own.
         printf '%s\n' "$home" "$java" >"$cache/home"
         for old in "${cache%/*}"/*/home; do

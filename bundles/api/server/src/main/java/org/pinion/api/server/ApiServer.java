@@ -56,7 +56,7 @@ public final class ApiServer implements RunningServer {
     /** Threads for selectors, new connections and the completion of reads and writes; handlers run on {@link org.pinion.api.server.dispatch.RequestWorkers}. */
     private static final int MAX_IO_THREADS = 128;
 
-    private static final int MIN_IO_THREADS = 3;
+    private static final int MIN_IO_THREADS = 1;
     /** Also bounds the queue of the I/O pool, because a connection has one task at a time. */
     private static final int MAX_CONNECTIONS = 2048;
 

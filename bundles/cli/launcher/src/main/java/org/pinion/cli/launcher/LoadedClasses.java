@@ -29,7 +29,7 @@ final class LoadedClasses {
 
     /** What a peer beside Kubo begins with; the one of a training run has its IPFS node inside. */
     private static final List<String> FOR_KUBO = List.of(
-            "org.pinion.ipfsconnector.ipfshttp.", "org.eclipse.jetty.client.", "com.fasterxml.jackson.core.json.");
+            "org.pinion.ipfsconnector.ipfshttp.", "org.pinion.common.http.wire.", "com.fasterxml.jackson.core.json.");
 
     private LoadedClasses() {}
 

@@ -94,13 +94,16 @@ public final class Training {
     /** Asks the peer for what users ask for, so that the classes behind the answers are written down too. */
     static void use(Path dir) {
         try {
-            for (Listener listener :
-                    Providers.configFiles().read(dir, Map.of(), Map.of()).listeners()) {
+            for (Listener listener : Providers.configFiles()
+                    .read(dir, Map.of(), Map.of(Daemon.LAUNCHING, "true"))
+                    .listeners()) {
                 if (listener.section().equals("api.restapi")) {
                     int port = port(listener.address());
                     for (String request : REQUESTS) {
                         ask(port, request);
                     }
+                } else if (listener.section().equals("api.kuborpc")) {
+                    ask(port(listener.address()), "POST /api/v0/id");
                 }
             }
         } catch (IOException e) {

@@ -14,37 +14,38 @@
 package org.pinion.cli.service;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.pinion.cli.launcher.Surroundings;
 import org.pinion.cli.launcher.Training;
 
-/** Makes the class archive of the daemon, and the first cache of bundles; see {@link Training}. */
+/** Makes the class archives of the commands and of the peer, and the first cache of bundles; see {@link Training}. */
 public final class TrainingRun {
+    private static final String PIN = "{\"cid\":\"bafkqaalb\",\"type\":\"pin\",\"max_depth\":-1,"
+            + "\"replication_factor_min\":-1,\"replication_factor_max\":-1}\n";
+
     private TrainingRun() {}
 
     /**
-     * Makes a peer of its own with free ports, starts it, stops it again and reads its pin set.
+     * Creates a peer with free ports unless the folder has one. Then either runs that peer, or imports and exports its pin set.
      *
-     * @param arguments one: a folder to use, made if it does not exist
+     * @param arguments a folder, which is created if necessary, and {@code commands} or {@code peer}
      */
     public static void main(String[] arguments) throws IOException {
-        Path dir = Path.of(arguments[0]);
-        Training.begin(dir);
+        String folder = arguments[0];
+        Training.begin(Path.of(folder));
         // nobody outside of this machine is asked
         Map<String, String> environment = Map.of("CLUSTER_EMBEDDED_ROUTING", "none", "CLUSTER_PORTMAPPING", "false");
         Surroundings surroundings = new Surroundings(System.in, System.out, System.err, environment);
-        Main.run(surroundings, "--config", dir.toString(), "init", "--ipfs", "embedded", "--randomports");
-        int status = Main.run(surroundings, "--config", dir.toString(), "daemon");
-        // so that commands on a stopped peer find their classes in the archive too
-        Main.run(
-                surroundings,
-                "--config",
-                dir.toString(),
-                "state",
-                "export",
-                "-f",
-                dir.resolve("pins").toString());
-        System.exit(status);
+        if (!Files.exists(Path.of(folder, "service.json"))) {
+            Main.run(surroundings, "--config", folder, "init", "--ipfs", "embedded", "--randomports");
+        }
+        if (arguments[1].equals("peer")) {
+            System.exit(Main.run(surroundings, "--config", folder, "daemon"));
+        }
+        String pins = Files.writeString(Path.of(folder, "pins"), PIN).toString();
+        Main.run(surroundings, "--config", folder, "state", "import", "-f", pins);
+        System.exit(Main.run(surroundings, "--config", folder, "state", "export", "-f", pins));
     }
 }

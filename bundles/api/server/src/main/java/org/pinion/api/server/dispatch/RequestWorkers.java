@@ -28,7 +28,7 @@ public final class RequestWorkers extends QueuedThreadPool {
     public static final int MAX_QUEUED = 4096;
 
     public RequestWorkers(String name, int idleMillis) {
-        super(MAX_THREADS, 1, idleMillis, new LinkedBlockingQueue<>());
+        super(MAX_THREADS, 0, idleMillis, new LinkedBlockingQueue<>());
         setName(name);
         setDaemon(true);
         setReservedThreads(0);
