@@ -28,7 +28,7 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.exec.Workload;
 import org.pinion.spi.exec.Workloads;
 
-/** Executors on the JDK's thread pools and clocks. */
+/** Executors on the JDK's threads and clocks. */
 @Component(service = {Executors.class, Workloads.class})
 public final class ExecutorsComponent implements Executors, Workloads, AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 20;

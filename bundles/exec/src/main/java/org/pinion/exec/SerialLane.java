@@ -16,7 +16,6 @@ package org.pinion.exec;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -54,7 +53,7 @@ final class SerialLane implements Lane {
         this.name = name;
         this.maxQueued = maxQueued;
         this.timers = timers;
-        serial = pools.add(new TaskPool(name, 1, maxQueued, new LinkedBlockingQueue<>(), pools::ended));
+        serial = pools.add(new TaskPool(name, 1, maxQueued, pools::ended));
     }
 
     @Override
@@ -89,7 +88,7 @@ final class SerialLane implements Lane {
     private void enqueue(Runnable task) {
         unfinished.incrementAndGet();
         try {
-            serial.execute(() -> {
+            serial.executeUnbounded(() -> {
                 turn.lock();
                 try {
                     task.run();

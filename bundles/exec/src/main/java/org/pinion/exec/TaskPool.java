@@ -14,72 +14,168 @@
 package org.pinion.exec;
 
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Workload;
 
-/** The threads of a lane or of workers, which end when they have nothing to do; counts their tasks. */
-final class TaskPool extends ThreadPoolExecutor {
-    private static final long KEEP_ALIVE_SECONDS = 20;
+/**
+ * The threads and the queue of a lane or of workers. A task goes to the thread that became idle last, so the others end even under a
+ * steady load. The JDK's pool rotates through all of its threads, and can leave a task queued while a thread times out. Thread-safe.
+ */
+final class TaskPool {
+    /** Longer than the heartbeats of libp2p, which would otherwise start a thread every second. */
+    private static final Duration KEEP_ALIVE = Duration.ofMillis(1500);
 
     private final String name;
+    private final int maxThreads;
     private final int maxQueued;
-    private final NamedThreads threads;
+    private final ThreadFactory threads;
     private final Consumer<TaskPool> ended;
-    private final LongAdder done = new LongAdder();
-    private final LongAdder refused = new LongAdder();
+    private final AtomicLong done = new AtomicLong();
+    private final AtomicLong refused = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
-    private final AtomicInteger unfinished = new AtomicInteger();
-    /** Since when a caller runs a task, as of {@link System#nanoTime}; 0 = none does. */
+    /** When a caller began to run a task; 0 if none does. */
     private volatile long hereSinceNanos;
 
-    /**
-     * No thread runs yet.
-     *
-     * @param queue may have more room than {@code maxQueued}, if the caller refuses what does not fit
-     * @param ended hears once of the end of the last thread after the pool was shut down
-     */
-    TaskPool(String name, int maxThreads, int maxQueued, BlockingQueue<Runnable> queue, Consumer<TaskPool> ended) {
-        super(1, maxThreads, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS, queue, new NamedThreads(name));
+    /** Guards the three collections. The queue is empty while a worker is idle. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final List<Worker> workers = new ArrayList<>();
+    private final Deque<Worker> idle = new ArrayDeque<>();
+    private final Deque<Runnable> queue = new ArrayDeque<>();
+    private volatile List<Worker> atShutdown = List.of();
+    private volatile boolean shutdown;
+    private boolean interrupting;
+
+    /** Starts no thread. {@code ended} is called once, when the pool is shut down and has run its last task. */
+    TaskPool(String name, int maxThreads, int maxQueued, Consumer<TaskPool> ended) {
         this.name = name;
+        this.maxThreads = maxThreads;
         this.maxQueued = maxQueued;
-        this.threads = (NamedThreads) getThreadFactory();
         this.ended = ended;
-        allowCoreThreadTimeOut(true);
-        setRejectedExecutionHandler((task, pool) -> {
-            throw isShutdown() ? closed() : full(maxThreads + " tasks run and " + maxQueued + " wait");
-        });
+        threads = new NamedThreads(name);
     }
 
-    /** The JDK starts a thread for each task until all are there, also beside idle ones: so it hears of as many as were needed. */
-    @Override
-    public void execute(Runnable task) {
-        int needed = Math.min(unfinished.incrementAndGet(), getMaximumPoolSize());
-        if (needed > getCorePoolSize()) {
-            grow(needed);
-        }
+    /** Runs a task, or refuses it if the queue is full or the pool is shut down. */
+    void execute(Runnable task) {
+        execute(task, maxQueued);
+    }
+
+    /** As {@link #execute}, for a caller that bounds the tasks itself. */
+    void executeUnbounded(Runnable task) {
+        execute(task, Integer.MAX_VALUE);
+    }
+
+    private void execute(Runnable task, int capacity) {
+        lock.lock();
         try {
-            super.execute(task);
-        } catch (RejectedExecutionException e) {
-            unfinished.decrementAndGet();
-            throw e;
+            if (shutdown) {
+                throw closed();
+            }
+            Worker worker = idle.poll();
+            if (worker != null) {
+                worker.handed = task;
+                worker.wakeUp.signal();
+            } else if (workers.size() < maxThreads) {
+                worker = new Worker(task);
+                worker.thread.start();
+                workers.add(worker);
+            } else if (queue.size() < capacity) {
+                queue.add(task);
+            } else {
+                throw full(maxThreads + " tasks run and " + maxQueued + " wait");
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
-    private synchronized void grow(int needed) {
-        setCorePoolSize(Math.max(needed, getCorePoolSize()));
+    private final class Worker implements Runnable {
+        final Thread thread = threads.newThread(this);
+        final Condition wakeUp = lock.newCondition();
+        /** When its task began; 0 between tasks. */
+        volatile long sinceNanos;
+
+        @Nullable
+        Runnable handed;
+
+        private boolean wasLast;
+
+        Worker(Runnable first) {
+            handed = first;
+        }
+
+        @Override
+        public void run() {
+            for (Runnable task = take(); task != null; task = take()) {
+                long began = System.nanoTime() | 1;
+                sinceNanos = began;
+                try {
+                    task.run();
+                } catch (Throwable failure) {
+                    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+                }
+                sinceNanos = 0;
+                count(began);
+            }
+            if (wasLast) {
+                ended.accept(TaskPool.this);
+            }
+        }
+
+        /** Returns the next task, or null once this worker has left the pool. */
+        private @Nullable Runnable take() {
+            lock.lock();
+            try {
+                if (handed == null && queue.isEmpty()) {
+                    awaitTask();
+                }
+                Runnable task = handed == null ? queue.poll() : handed;
+                handed = null;
+                if (task == null) {
+                    workers.remove(this);
+                    wasLast = shutdown && workers.isEmpty();
+                } else if (interrupting) {
+                    thread.interrupt();
+                } else {
+                    // An interrupt that was meant for an earlier task must not reach this one.
+                    Thread.interrupted();
+                }
+                return task;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void awaitTask() {
+            idle.push(this);
+            long leftNanos = KEEP_ALIVE.toNanos();
+            try {
+                while (handed == null && !shutdown && leftNanos > 0) {
+                    leftNanos = wakeUp.awaitNanos(leftNanos);
+                }
+            } catch (InterruptedException e) {
+                thread.interrupt();
+            }
+            if (handed == null) {
+                idle.removeLastOccurrence(this);
+            }
+        }
     }
 
     /** Counts a task that does not fit. */
     RejectedExecutionException full(String why) {
-        refused.increment();
+        refused.incrementAndGet();
         return new RejectedExecutionException(name + ": " + why + "; no more fit");
     }
 
@@ -95,40 +191,65 @@ final class TaskPool extends ThreadPoolExecutor {
             task.run();
         } finally {
             hereSinceNanos = 0;
-            count(System.nanoTime() - began);
+            count(began);
         }
     }
 
-    @Override
-    protected void beforeExecute(Thread thread, Runnable task) {
-        NamedThreads.begin(thread);
-    }
-
-    @Override
-    protected void afterExecute(Runnable task, @Nullable Throwable failure) {
-        unfinished.decrementAndGet();
-        count(NamedThreads.end(Thread.currentThread()));
-    }
-
-    private void count(long took) {
+    private void count(long beganNanos) {
+        long took = System.nanoTime() - beganNanos;
         if (took > longestNanos.get()) {
             longestNanos.accumulateAndGet(took, Math::max);
         }
-        done.increment();
+        done.incrementAndGet();
     }
 
-    @Override
-    protected void terminated() {
-        ended.accept(this);
+    boolean isShutdown() {
+        return shutdown;
     }
 
-    /** Waits for the end of all threads; an interrupted caller stops waiting and stays interrupted. */
-    boolean awaitEnd(Duration atMost) {
+    /** Refuses new tasks. The queued ones still run. */
+    void shutdown() {
+        lock.lock();
         try {
-            if (!awaitTermination(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
-                return false;
+            if (shutdown) {
+                return;
             }
-            threads.join(atMost);
+            atShutdown = List.copyOf(workers);
+            shutdown = true;
+            idle.forEach(worker -> worker.wakeUp.signal());
+        } finally {
+            lock.unlock();
+        }
+        if (atShutdown.isEmpty()) {
+            ended.accept(this);
+        }
+    }
+
+    /** Refuses new tasks, interrupts the running ones, and returns those that will not run. */
+    List<Runnable> shutdownNow() {
+        shutdown();
+        lock.lock();
+        try {
+            interrupting = true;
+            List<Runnable> dropped = List.copyOf(queue);
+            queue.clear();
+            workers.forEach(worker -> worker.thread.interrupt());
+            return dropped;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** After a shutdown, waits for the end of all threads. An interrupted caller stops waiting and stays interrupted. */
+    boolean awaitEnd(Duration atMost) {
+        long deadline = System.nanoTime() + atMost.toNanos();
+        try {
+            for (Worker worker : atShutdown) {
+                TimeUnit.NANOSECONDS.timedJoin(worker.thread, deadline - System.nanoTime());
+                if (worker.thread.isAlive()) {
+                    return false;
+                }
+            }
             return true;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -138,16 +259,31 @@ final class TaskPool extends ThreadPoolExecutor {
 
     /** How busy it is now. */
     Workload workload() {
-        NamedThreads.Running running = threads.running(hereSinceNanos);
-        return new Workload(
-                name,
-                getMaximumPoolSize(),
-                maxQueued,
-                getQueue().size(),
-                running.tasks(),
-                Duration.ofNanos(running.longestNanos()),
-                done.sum(),
-                refused.sum(),
-                Duration.ofNanos(longestNanos.get()));
+        lock.lock();
+        try {
+            long here = hereSinceNanos;
+            long now = System.nanoTime();
+            int running = here == 0 ? 0 : 1;
+            long oldestNanos = here == 0 ? 0 : now - here;
+            for (Worker worker : workers) {
+                long since = worker.sinceNanos;
+                if (since != 0 || worker.handed != null) {
+                    running++;
+                    oldestNanos = Math.max(oldestNanos, since == 0 ? 0 : now - since);
+                }
+            }
+            return new Workload(
+                    name,
+                    maxThreads,
+                    maxQueued,
+                    queue.size(),
+                    running,
+                    Duration.ofNanos(oldestNanos),
+                    done.get(),
+                    refused.get(),
+                    Duration.ofNanos(longestNanos.get()));
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -14,9 +14,6 @@
 package org.pinion.exec;
 
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
 import org.pinion.spi.exec.Call;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.observations.Span;
@@ -32,9 +29,7 @@ final class WorkerPool implements Workers {
 
     WorkerPool(String name, int maxThreads, int maxQueued, Pools pools) {
         this.name = name;
-        BlockingQueue<Runnable> queue =
-                maxQueued == 0 ? new SynchronousQueue<>() : new LinkedBlockingQueue<>(maxQueued);
-        pool = pools.add(new TaskPool(name, maxThreads, maxQueued, queue, pools::ended));
+        pool = pools.add(new TaskPool(name, maxThreads, maxQueued, pools::ended));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -81,6 +82,47 @@ class ExecutorsComponentTest {
                 });
             }
             await(all);
+        }
+    }
+
+    @Test
+    void spareThreadsEndUnderALightLoadAndTheLastOneWithoutAny() throws InterruptedException {
+        try (Workers workers = executors.workers("test", 16, 0)) {
+            Set<Thread> used = ConcurrentHashMap.newKeySet();
+            CountDownLatch all = new CountDownLatch(8);
+            for (int i = 0; i < 8; i++) {
+                workers.execute(() -> {
+                    used.add(Thread.currentThread());
+                    all.countDown();
+                    await(all);
+                });
+            }
+            await(all);
+
+            for (int round = 0; round < 500 && used.size() > 2; round++) {
+                workers.<Thread>call("busy", Thread::currentThread).join().join(20);
+                used.removeIf(thread -> !thread.isAlive());
+            }
+            assertThat(used).hasSizeLessThanOrEqualTo(2);
+
+            Thread last = workers.<Thread>call("busy", Thread::currentThread).join();
+            last.join(10_000);
+            assertThat(last.isAlive()).isFalse();
+            assertThat(workers.call("busy", () -> 7).join()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void aTaskThatLeavesItsThreadInterruptedNeitherLosesNorInterruptsTheNext() {
+        try (Workers workers = executors.workers("test", 1, 2)) {
+            for (int i = 0; i < 2000; i++) {
+                CompletableFuture<Boolean> interrupted = workers.call("busy", () -> {
+                    boolean before = Thread.currentThread().isInterrupted();
+                    Thread.currentThread().interrupt();
+                    return before;
+                });
+                assertThat(interrupted.orTimeout(10, SECONDS).join()).isFalse();
+            }
         }
     }
 
@@ -339,7 +381,7 @@ class ExecutorsComponentTest {
     }
 
     @Test
-    void anErrorEndsTheCallAndItsThread() {
+    void anErrorEndsTheCallAndReachesTheHandlerOfItsThread() {
         AtomicReference<Throwable> ended = new AtomicReference<>();
         CountDownLatch done = new CountDownLatch(1);
         AssertionError error = new AssertionError("an error on purpose");
