@@ -24,6 +24,6 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 @FunctionalInterface
 public interface EndpointProvider {
-    /** The endpoints. Called once for each registration, on any thread; must not block. */
+    /** The endpoints. Called at most once for each registration, on any thread; must not block. */
     List<Endpoint> endpoints();
 }

@@ -74,6 +74,14 @@ public interface HttpApi {
     }
 
     /**
+     * The action that adds the routes which this API has not declared yet; empty once {@link #routes} is complete. Before the server
+     * treats a request as unmatched, it runs the action on a thread that may block, possibly on several at once. Must not block.
+     */
+    default Optional<Runnable> deferredRoutes() {
+        return Optional.empty();
+    }
+
+    /**
      * Whether the server redirects paths with empty parts, dots or a slash at the end to the clean one. An API to which
      * such paths mean something says no and gets them as they came.
      */

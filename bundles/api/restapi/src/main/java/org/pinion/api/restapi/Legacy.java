@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Requirement;
@@ -91,6 +92,11 @@ final class Legacy implements HttpApi {
     @Override
     public long routesRevision() {
         return api.routesRevision();
+    }
+
+    @Override
+    public Optional<Runnable> deferredRoutes() {
+        return api.deferredRoutes();
     }
 
     @Override

@@ -18,12 +18,14 @@ import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -33,6 +35,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.common.RecoverySecrets;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
@@ -61,15 +64,16 @@ import org.slf4j.LoggerFactory;
 public final class PeerEndpoints implements EndpointRegistry, ProblemSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestApi.PID);
 
+    /** The secret parameters of the endpoints that may be deferred. Logs have to hide them on every path, from the start. */
+    private static final Set<String> DEFERRED_SECRETS = Set.of("url", RecoverySecrets.HEADER);
+
     private record Snapshot(
             long revision,
             EndpointTable table,
             List<Route> routes,
-            Map<RouteKey, Requirement> requirements,
+            Map<List<String>, Requirement> requirements,
             Set<String> secretParameters,
             List<Problem> problems) {}
-
-    private record RouteKey(String name, String method, String path) {}
 
     private final Executors executors;
     private final Parts parts;
@@ -84,9 +88,20 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
     private volatile Snapshot current;
     private volatile boolean closed;
 
+    private final Predicate<EndpointProvider> mayDefer;
+    /** The providers that have not been asked for their endpoints yet. Guarded by the contributions. */
+    private final Set<EndpointProvider> deferred = new LinkedHashSet<>();
+
+    private volatile boolean deferring = true;
+
     /** Declares the built-in endpoints and registers the {@link EndpointRegistry}. */
     @Activate
     public PeerEndpoints(BundleContext context, @Reference Executors executors) {
+        this(context, executors, PeerEndpoints::isShipped);
+    }
+
+    PeerEndpoints(BundleContext context, Executors executors, Predicate<EndpointProvider> mayDefer) {
+        this.mayDefer = mayDefer;
         this.executors = executors;
         this.parts = new Parts(context);
         this.references = new ReferenceBinder(parts);
@@ -114,15 +129,68 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         this.registration = context.registerService(EndpointRegistry.class, this, revisionProperty());
     }
 
-    /** Serves the endpoints of a provider, except those that clash with others. */
+    private static boolean isShipped(EndpointProvider provider) {
+        Bundle bundle = FrameworkUtil.getBundle(provider.getClass());
+        return bundle != null
+                && String.valueOf(bundle.getSymbolicName()).startsWith("org.pinion.")
+                && bundle.getVersion()
+                        .equals(FrameworkUtil.getBundle(PeerEndpoints.class).getVersion());
+    }
+
+    /**
+     * Serves the endpoints of a provider, except those that clash with others. Declaring them loads their handlers, so the bundles of
+     * this release are asked only when the built-in endpoints do not suffice. Any other is checked against them at once.
+     */
     public void add(EndpointProvider provider) {
+        synchronized (contributions) {
+            if (deferring && mayDefer.test(provider)) {
+                deferred.add(provider);
+                return;
+            }
+        }
+        readDeferred();
         EndpointTable.Contribution contribution = read(provider);
         change(() -> contributions.put(provider, contribution));
     }
 
     /** Stops serving the endpoints of a provider. Requests that have begun run to their end. */
     public void remove(EndpointProvider provider) {
-        change(() -> contributions.remove(provider));
+        change(() -> {
+            deferred.remove(provider);
+            contributions.remove(provider);
+        });
+    }
+
+    /** Whether the routes may be incomplete. Never blocks. */
+    boolean isDeferring() {
+        return deferring;
+    }
+
+    /** Completes the routes, and defers no provider from now on. */
+    void readDeferred() {
+        while (deferring) {
+            change(() -> {
+                deferred.forEach(provider -> contributions.put(provider, checkSecrets(read(provider))));
+                deferred.clear();
+            });
+            // Only now, so that a caller that finds the routes complete also finds them published.
+            synchronized (contributions) {
+                deferring = !deferred.isEmpty();
+            }
+        }
+    }
+
+    private static EndpointTable.Contribution checkSecrets(EndpointTable.Contribution contribution) {
+        for (Endpoint endpoint : contribution.endpoints()) {
+            if (!DEFERRED_SECRETS.containsAll(endpoint.secretParameters())) {
+                return new EndpointTable.Contribution(
+                        contribution.owner(),
+                        List.of(),
+                        "PeerEndpoints.DEFERRED_SECRETS has to list " + endpoint.secretParameters() + " of "
+                                + endpoint);
+            }
+        }
+        return contribution;
     }
 
     /** Sets the routes of the other APIs on the REST API's addresses. */
@@ -183,10 +251,10 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
                             ? executors.clock().instant()
                             : before.get(0).since()));
         }
-        Map<RouteKey, Requirement> requirements = new HashMap<>();
-        Set<String> secrets = new HashSet<>();
+        Map<List<String>, Requirement> requirements = new HashMap<>();
+        Set<String> secrets = new HashSet<>(DEFERRED_SECRETS);
         for (Endpoint endpoint : table.endpoints()) {
-            requirements.put(new RouteKey(endpoint.name(), endpoint.method(), endpoint.path()), endpoint.requirement());
+            requirements.put(List.of(endpoint.name(), endpoint.method(), endpoint.path()), endpoint.requirement());
             secrets.addAll(endpoint.secretParameters());
         }
         return new Snapshot(
@@ -219,7 +287,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
     /** A route whose endpoint has just been removed is for administrators. */
     Requirement requirement(Route route) {
         return current.requirements.getOrDefault(
-                new RouteKey(route.name(), route.method(), route.path()), Requirement.ADMIN);
+                List.of(route.name(), route.method(), route.path()), Requirement.ADMIN);
     }
 
     Set<String> secretParameters() {
@@ -232,6 +300,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
 
     @Override
     public List<Endpoint> endpoints() {
+        readDeferred();
         return current.table.endpoints();
     }
 
@@ -245,6 +314,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         if (closed) {
             return Replies.error(exchange, ErrorCode.UNAVAILABLE.httpStatus(), "restapi is stopping");
         }
+        readDeferred();
         Exchange.Request request = exchange.request();
         Set<String> allowed = new TreeSet<>();
         for (Route route : routes()) {

@@ -140,6 +140,11 @@ public final class RestApi implements HttpApi {
     }
 
     @Override
+    public Optional<Runnable> deferredRoutes() {
+        return endpoints.isDeferring() ? Optional.of(endpoints::readDeferred) : Optional.empty();
+    }
+
+    @Override
     public void fail(Exchange exchange, int status, String message) {
         boolean hasNoRoute = status == 404 && message.equals("not found");
         Replies.error(

@@ -47,6 +47,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.state.PinIndexes;
@@ -60,6 +61,9 @@ final class RunningApi implements AutoCloseable {
     final PeerEndpoints endpoints;
     final RestApi api;
     private final ApiServer server;
+
+    /** Stands for a provider in one of Pinion's own bundles. */
+    interface Shipped extends EndpointProvider {}
 
     RunningApi(Path folder) {
         this(folder, Map.of(), null);
@@ -75,7 +79,7 @@ final class RunningApi implements AutoCloseable {
         TestExecutors executors = new TestExecutors();
         log = new MemoryEventLog(executors);
         events = new BuiltInEvents(services.context(), log, new TestSecrets(credentials));
-        endpoints = new PeerEndpoints(services.context(), executors);
+        endpoints = new PeerEndpoints(services.context(), executors, Shipped.class::isInstance);
         api = new RestApi(services.context(), section, reader(folder, credentials), endpoints);
         services.put(EventLog.class, log);
         services.put(Pinset.class, cluster);

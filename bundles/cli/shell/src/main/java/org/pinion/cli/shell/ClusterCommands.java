@@ -14,9 +14,12 @@
 package org.pinion.cli.shell;
 
 import java.util.List;
+import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.CommandSessionListener;
 import org.apache.karaf.shell.api.console.Command;
 import org.apache.karaf.shell.api.console.Registry;
 import org.apache.karaf.shell.api.console.SessionFactory;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -36,33 +39,66 @@ import org.pinion.spi.part.Parts;
 
 /** Puts the {@code cluster:*} commands and the text filters into the shell, and follows the commands that bundles contribute. */
 @Component(
-        service = {},
+        service = {ClusterCommands.class, CommandSessionListener.class},
         immediate = true)
-public final class ClusterCommands {
+public final class ClusterCommands implements CommandSessionListener {
     /** Each of the eight shells can run a pipeline, whose commands need a thread for the handler and one for an upload. */
     private static final int MAX_THREADS = 64;
 
     private final Registry registry;
     private final Parts parts;
     private final Workers workers;
-    private final CommandTable table;
-    private final List<? extends Command> filters = TextCommand.all();
+    private final BundleContext context;
+    private final Executors executors;
+    private final Part<EndpointRegistry> endpoints;
+    private @Nullable CommandTable table;
+    private List<? extends Command> filters = List.of();
+    private @Nullable EndpointRegistry bound;
+    private boolean closed;
 
-    /** Registers the built-in commands; each run looks up the services that it needs. */
+    /** Registers the commands only if Karaf has a console; otherwise the first session does. */
     @Activate
     public ClusterCommands(@Reference SessionFactory sessions, @Reference Executors executors, BundleContext context) {
         this.registry = sessions.getRegistry();
         this.parts = new Parts(context);
         this.workers = executors.workers("cli.shell.requests", MAX_THREADS, MAX_THREADS);
-        Part<EndpointRegistry> endpoints = parts.of(EndpointRegistry.class);
-        this.table = new CommandTable(
+        this.context = context;
+        this.executors = executors;
+        this.endpoints = parts.of(EndpointRegistry.class);
+        if (!"false".equals(context.getProperty("karaf.startLocalConsole"))) {
+            register();
+        }
+    }
+
+    /** Registers the commands, unless that has happened. Each run looks up the services that it needs. */
+    synchronized void register() {
+        if (table != null || closed) {
+            return;
+        }
+        table = new CommandTable(
                 registry,
                 new CommandContext(
                         () -> new BundleServices(context),
                         () -> new InProcessTransport(endpoints, parts.of(AuditLog.class), workers),
                         executors.clock()));
+        filters = TextCommand.all();
         filters.forEach(registry::register);
+        if (bound != null) {
+            endpointsChanged(bound);
+        }
     }
+
+    /** Covers the sessions that do not come through the {@link ShellSocket}, such as those of SSH. */
+    @Override
+    public void beforeExecute(CommandSession session, CharSequence line) {
+        register();
+    }
+
+    @Override
+    public void afterExecute(CommandSession session, CharSequence line, Exception failure) {}
+
+    @Override
+    public void afterExecute(CommandSession session, CharSequence line, @Nullable Object result) {}
 
     /** The registry modifies its service properties after every change of its endpoints. */
     @Reference(
@@ -71,20 +107,33 @@ public final class ClusterCommands {
             policyOption = ReferencePolicyOption.GREEDY,
             updated = "endpointsChanged",
             unbind = "endpointsGone")
-    synchronized void endpointsChanged(EndpointRegistry endpoints) {
-        table.update(endpoints.endpoints().stream()
+    synchronized void endpointsChanged(EndpointRegistry changed) {
+        bound = changed;
+        if (table == null) {
+            return;
+        }
+        table.update(changed.endpoints().stream()
                 .flatMap(endpoint -> ContributedCommand.of(endpoint).stream())
                 .toList());
     }
 
     /** Contributed commands stay while the registry is being replaced, so that they report what is missing. */
-    void endpointsGone(EndpointRegistry endpoints) {}
+    synchronized void endpointsGone(EndpointRegistry gone) {
+        if (gone.equals(bound)) {
+            bound = null;
+        }
+    }
 
     /** Takes the commands out of the shell, and ends their requests. */
     @Deactivate
     public void close() {
-        table.close();
-        filters.forEach(registry::unregister);
+        synchronized (this) {
+            closed = true;
+            if (table != null) {
+                table.close();
+            }
+            filters.forEach(registry::unregister);
+        }
         parts.close();
         workers.close();
     }

@@ -72,6 +72,7 @@ public final class ShellSocket {
     private static final String OWNER_ONLY = "rw-------";
 
     private final SessionFactory sessions;
+    private final ClusterCommands commands;
     private final Workers workers;
     private final Lane timers;
     private final Path folder;
@@ -80,7 +81,12 @@ public final class ShellSocket {
 
     /** Opens the socket; a folder whose path is too long for one has no shell, which one line says. */
     @Activate
-    public ShellSocket(@Reference SessionFactory sessions, @Reference Executors executors, BundleContext context) {
+    public ShellSocket(
+            @Reference SessionFactory sessions,
+            @Reference ClusterCommands commands,
+            @Reference Executors executors,
+            BundleContext context) {
+        this.commands = commands;
         this.sessions = sessions;
         this.workers = executors.workers("cli.shell", 1 + MAX_SESSIONS * THREADS_OF_SESSION, MAX_SESSIONS);
         this.timers = executors.lane("cli.shell.timers", 2 * MAX_SESSIONS);
@@ -165,6 +171,8 @@ public final class ShellSocket {
     }
 
     private void begin(SocketChannel client, ShellConnection.Setting setting) {
+        // Completion needs the commands before the first one runs.
+        commands.register();
         ShellConnection connection = new ShellConnection(client, setting);
         try {
             timers.schedule(GREETING, connection::endUnlessGreeted);

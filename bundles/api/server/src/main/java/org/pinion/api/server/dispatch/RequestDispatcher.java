@@ -96,6 +96,27 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
         }
         String method = request.getMethod().toUpperCase(Locale.ROOT);
         RouteTable.Match ours = own.router().find(method, path);
+        if (ours.route() != null) {
+            route(response, completion, method, path, ours);
+            return true;
+        }
+        List<Runnable> deferred = new ArrayList<>();
+        apisAt(request).forEach(api -> api.api().deferredRoutes().ifPresent(deferred::add));
+        // It matches again even if nothing is deferred, because another request may just have completed the routes.
+        Runnable again = () -> {
+            deferred.forEach(Runnable::run);
+            route(response, completion, method, path, own.router().find(method, path));
+        };
+        if (deferred.isEmpty()) {
+            again.run();
+        } else {
+            dispatch(response, completion, again);
+        }
+        return true;
+    }
+
+    private void route(Response response, Completion completion, String method, String path, RouteTable.Match ours) {
+        Request request = completion.request;
         ApiHandler api = ours.route() != null || guests.isEmpty() ? own : find(request, path);
         if (api != own) {
             request.setAttribute(RequestLogger.ATTRIBUTE, api.requestLog());
@@ -112,7 +133,6 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
             ApiHandler.Target target = new ApiHandler.Target(path, match);
             dispatch(response, completion, () -> api.handle(request, response, completion, target));
         }
-        return true;
     }
 
     private void dispatch(Response response, Completion completion, Runnable handling) {
@@ -166,6 +186,9 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
     }
 
     private List<ApiHandler> apisAt(Request request) {
+        if (guests.isEmpty()) {
+            return List.of(own);
+        }
         List<ApiHandler> here = new ArrayList<>(List.of(own));
         Optional<Multiaddr> address = SocketConnector.address(request);
         for (Guest guest : guests) {
