@@ -34,7 +34,6 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.events.Event;
-import org.pinion.spi.events.EventLog;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -49,7 +48,7 @@ import org.pinion.spi.pintracker.StatusListener;
 public final class BuiltInEvents implements PinsetListener, AlertListener, StatusListener, HostListener, AutoCloseable {
     private static final int MAX_ERROR_CHARS = Event.MAX_TEXT_CHARS / 2;
 
-    private final EventLog log;
+    private final MemoryEventLog log;
     private final PeerId self;
     private final Parts parts;
     private final Part<Host> host;
@@ -58,7 +57,7 @@ public final class BuiltInEvents implements PinsetListener, AlertListener, Statu
 
     /** Starts to observe the cluster's host. */
     @Activate
-    public BuiltInEvents(BundleContext context, @Reference EventLog log, @Reference Secrets secrets) {
+    public BuiltInEvents(BundleContext context, @Reference MemoryEventLog log, @Reference Secrets secrets) {
         this.log = log;
         this.self = secrets.peerId();
         this.parts = new Parts(context);
@@ -82,12 +81,12 @@ public final class BuiltInEvents implements PinsetListener, AlertListener, Statu
 
     @Override
     public void pinned(Pin pin) {
-        log.publish(new Event("pin_added", Map.of("pin", pin)));
+        log.publishLazily(() -> new Event("pin_added", Map.of("pin", pin)));
     }
 
     @Override
     public void unpinned(Pin pin) {
-        log.publish(new Event("pin_removed", Map.of("pin", pin)));
+        log.publishLazily(() -> new Event("pin_removed", Map.of("pin", pin)));
     }
 
     @Override
@@ -97,13 +96,18 @@ public final class BuiltInEvents implements PinsetListener, AlertListener, Statu
 
     @Override
     public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
+        String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
+        log.publishLazily(() -> statusEvent(cid, status, shortened, attempts));
+    }
+
+    private Event statusEvent(Cid cid, TrackerStatus status, String error, int attempts) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("cid", cid);
         fields.put("peer", self);
         fields.put("status", status.text());
-        fields.put("error", error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
+        fields.put("error", error);
         fields.put("attempt_count", attempts);
-        log.publish(new Event("status_changed", fields));
+        return new Event("status_changed", fields);
     }
 
     @Override

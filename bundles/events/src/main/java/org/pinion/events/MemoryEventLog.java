@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /** A ring of the latest events. An ID is the log's start time and the number of events so far, so it identifies a restart. */
 @Component(
         name = "org.pinion.events",
-        service = EventLog.class,
+        service = {EventLog.class, MemoryEventLog.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class MemoryEventLog implements EventLog, AutoCloseable {
@@ -45,7 +46,7 @@ public final class MemoryEventLog implements EventLog, AutoCloseable {
     static final int MAX_READERS = 256;
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.events");
 
-    private record Entry(Instant at, Event event) {}
+    private record Entry(Instant at, Supplier<Event> event) {}
 
     private final InstantSource clock;
     private final String epoch;
@@ -67,6 +68,11 @@ public final class MemoryEventLog implements EventLog, AutoCloseable {
 
     @Override
     public void publish(Event event) {
+        publishLazily(() -> event);
+    }
+
+    /** Appends an event that is built when it is read. Most events of pins never are. The supplier must be pure. */
+    void publishLazily(Supplier<Event> event) {
         Entry entry = new Entry(clock.instant(), event);
         List<Reader> woken;
         synchronized (ring) {
@@ -183,7 +189,7 @@ public final class MemoryEventLog implements EventLog, AutoCloseable {
                 entry = ring[(int) (next % CAPACITY)];
                 number = ++next;
             }
-            return new LoggedEvent(epoch + "-" + number, entry.at, entry.event);
+            return new LoggedEvent(epoch + "-" + number, entry.at, entry.event.get());
         }
 
         @Override

@@ -169,7 +169,7 @@ final class WebhookEndpoints {
                 .orElse(
                         "To restore the webhook from a backup, keep the output of \"ipfs-cluster-ctl secret recovery\". ");
         // The record's listeners may be notified after this response, and the caller's next pin must not be missed.
-        webhooks.reloadSoon();
+        webhooks.targetsChanged();
         return new NewWebhook(
                 name,
                 target.url().toString(),

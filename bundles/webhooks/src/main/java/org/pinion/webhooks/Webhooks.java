@@ -28,6 +28,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.toolkit.job.DormantListener;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -66,6 +67,10 @@ final class Webhooks implements PinsetListener {
     /** False once it is known that there are no targets. */
     private volatile boolean listening = true;
 
+    private final DormantListener<PinsetListener> pinset;
+    private volatile boolean hadTargets;
+    private volatile boolean targetsKnown;
+
     /** Any thread. */
     Webhooks(WebhookServices services) {
         this.services = services;
@@ -73,6 +78,19 @@ final class Webhooks implements PinsetListener {
         sealing = new SealingJob(services, role::isSending);
         intake = services.job("intake", JobScope.EVERY_PEER).build(run -> takeChanges());
         cleanup = services.job("cleanup", JobScope.EVERY_PEER).build(run -> deleteOrphans());
+        pinset = new DormantListener<>(services.parts(), PinsetListener.class, this, () -> hadTargets || !targetsKnown);
+    }
+
+    /** Keeps the changes of the pin set until it has read the targets. Any thread. */
+    void start() {
+        pinset.update();
+        reloadSoon();
+    }
+
+    /** As {@link #reloadSoon}, after a target's row has changed. The first target gets the very next change. Any thread. */
+    void targetsChanged() {
+        hadTargets = true;
+        start();
     }
 
     SealingJob sealing() {
@@ -125,16 +143,23 @@ final class Webhooks implements PinsetListener {
 
     private void reload() {
         Datastore store = services.parts().of(Datastore.class).now();
+        boolean read = false;
         if (services.targets().isReadable() && store != null) {
             List<WebhookRow> rows = services.rows();
-            subscribe(rows.stream().flatMap(row -> open(row).stream()).toList());
+            read = true;
             if (!rows.isEmpty()) {
+                hadTargets = true;
                 sealing.start();
+            }
+            if (hadTargets) {
+                subscribe(rows.stream().flatMap(row -> open(row).stream()).toList());
             }
             if (!orphans(store).isEmpty()) {
                 cleanup.wakeAfter(QUEUE_DELETION_DELAY);
             }
         }
+        targetsKnown = read;
+        pinset.update();
         listening = !subscriptions.isEmpty();
         // A change that was announced during this reload may have added a target.
         if (outdated.get()) {

@@ -24,7 +24,6 @@ import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
@@ -69,7 +68,6 @@ public final class WebhooksComponent {
                 DisabledTarget.TABLE.open(parts));
         webhooks = new Webhooks(services);
         endpoints = new WebhookEndpoints(services, webhooks);
-        parts.provide(PinsetListener.class, webhooks);
         parts.provide(ProblemSource.class, webhooks.role()::problems);
         parts.provide(ProblemSource.class, webhooks.sealing()::problems);
         parts.provide(EndpointProvider.class, endpoints::endpoints);
@@ -81,7 +79,7 @@ public final class WebhooksComponent {
         answerInLane(WebhookProtocol.SENDER, webhooks.role()::answer);
         answerInLane(WebhookProtocol.OFFER, webhooks::accept);
         answerInLane(WebhookProtocol.STATUS, request -> webhooks.status());
-        services.targets().listen(name -> webhooks.reloadSoon());
+        services.targets().listen(name -> webhooks.targetsChanged());
         services.disabled().listen(id -> webhooks.reloadSoon());
         services.targets().storage().listen(webhooks::reloadSoon);
         parts.of(Sealer.class).listen(webhooks::reloadSoon);
@@ -91,7 +89,7 @@ public final class WebhooksComponent {
             services.lane().executeAlways(webhooks::close);
             services.lane().close();
         });
-        webhooks.reloadSoon();
+        webhooks.start();
     }
 
     private <Q extends Record, R extends Record> void answerInLane(Query<Q, R> query, Function<Q, R> handler) {

@@ -410,7 +410,7 @@ class WebhooksTest {
         long tasks =
                 world.executors.workloads().stream().mapToLong(Workload::done).sum();
 
-        world.services.part(PinsetListener.class).get().unpinned(TrackerFakes.everywhere(1));
+        assertThat(world.services.part(PinsetListener.class).now()).isNull();
         world.executors.advance(Duration.ofDays(1));
 
         assertThat(world.executors.workloads().stream()

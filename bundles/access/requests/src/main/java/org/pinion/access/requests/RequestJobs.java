@@ -28,6 +28,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinCodec;
+import org.pinion.toolkit.job.DormantListener;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -60,8 +61,9 @@ final class RequestJobs implements StatusListener {
     private final Job checking;
     private final Job recovery;
     private final Job review;
+    private final DormantListener<StatusListener> statuses;
 
-    /** Starts the jobs, which end with the parts of the services. */
+    /** Defines the jobs, which end with the parts of the services. */
     RequestJobs(RequestServices services, RequestChanges changes) {
         this.services = services;
         records = services.records();
@@ -82,7 +84,12 @@ final class RequestJobs implements StatusListener {
                 .paced(19, Duration.ofMillis(50))
                 .backoff(new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5)))
                 .build(this::index);
+        statuses = new DormantListener<>(parts, StatusListener.class, this, indexer::hasRequests);
         changes.onInterruptedWrite(recovery::wake);
+    }
+
+    /** Indexes the requests, and follows their changes. */
+    void start() {
         // The peer that wrote an end may crash before it deletes the request.
         records.listen(this::requestChanged, indexer::orderLost, this::ownersChanged);
         indexer.onMissedChanges(indexing::wake);
@@ -91,6 +98,7 @@ final class RequestJobs implements StatusListener {
 
     private void requestChanged(String key) {
         indexer.changed(key);
+        statuses.update();
         indexing.wake();
         if (!services.ownWrites().includes(key)) {
             ownersChanged(Request.cidOf(key));
@@ -107,7 +115,7 @@ final class RequestJobs implements StatusListener {
 
     @Override
     public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
-        if (status == TrackerStatus.PINNED && indexer.hasRequests()) {
+        if (status == TrackerStatus.PINNED) {
             checkLater(cid);
         }
     }
@@ -118,6 +126,8 @@ final class RequestJobs implements StatusListener {
 
     private Next index(JobRun run) {
         if (indexer.compareIfNeeded(run::isStopping)) {
+            // The review and the jobs for sizes find the pins that were completed during the comparison.
+            statuses.update();
             recovery.wake();
             if (indexer.hasRequests() || records.hasEnds()) {
                 review.wake();

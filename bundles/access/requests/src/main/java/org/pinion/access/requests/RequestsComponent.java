@@ -25,7 +25,6 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.StatusListener;
 
 /** Assembles the requests and quotas of users, and registers their services. */
 @Component(
@@ -43,7 +42,7 @@ public final class RequestsComponent {
         services = RequestServices.of(new Parts(context), executors);
         RequestChanges changes = new RequestChanges(services);
         parts = new Parts(context);
-        parts.provide(StatusListener.class, new RequestJobs(services, changes));
+        new RequestJobs(services, changes).start();
         parts.provide(OwnerSource.class, new RequestOwners(services, changes));
         parts.provide(PinRequests.class, new UserRequests(services, changes));
         parts.provide(ByteQuotas.class, services.quotas());

@@ -50,6 +50,7 @@ import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.job.Dormant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +85,7 @@ public final class KuboRpcApi implements HttpApi {
     private final Parts parts;
     private final UserCommands userCommands;
     private final Workers workers;
-    private final Map<String, Command> commands = new TreeMap<>();
+    private final Dormant<Map<String, Command>> commands;
 
     /** Checks the section. */
     @Activate
@@ -105,6 +106,11 @@ public final class KuboRpcApi implements HttpApi {
         workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
         NodeKeystore keys = new NodeKeystore(folder.own().resolve("ipfs"));
         KeyPublisher publisher = new KeyPublisher(keys, node::ipns, parts, executors);
+        commands = new Dormant<>(() -> declareCommands(section, profile, keys, publisher));
+    }
+
+    private Map<String, Command> declareCommands(
+            Map<String, Object> section, String profile, NodeKeystore keys, KeyPublisher publisher) {
         PinBackend pins = SectionValues.of(section).flag("cluster_pins")
                 ? new ClusterPinBackend(node, parts)
                 : new NodePinBackend(node, parts);
@@ -126,8 +132,9 @@ public final class KuboRpcApi implements HttpApi {
                         new BandwidthCommand(node).commands())
                 .flatMap(List::stream)
                 .forEach(command -> available.put(command.name(), command));
-        UnsupportedCommands.commands().forEach(command -> commands.put(command.name(), command));
-        commands.putAll(available);
+        Map<String, Command> all = new TreeMap<>(available);
+        UnsupportedCommands.commands().forEach(command -> all.putIfAbsent(command.name(), command));
+        return all;
     }
 
     /** Ends what runs. */
@@ -223,12 +230,13 @@ public final class KuboRpcApi implements HttpApi {
     /** The command of a request, for both its authorization and its execution; null if there is none. */
     private @Nullable Invocation find(Exchange.Request request) {
         String name = request.path().startsWith(PREFIX) ? request.path().substring(PREFIX.length()) : "";
-        Command command = commands.get(name);
+        Command command = commands.get().get(name);
         if (command != null) {
             return new Invocation(command, null);
         }
         int slash = name.lastIndexOf('/');
-        Command above = slash < 0 || slash == name.length() - 1 ? null : commands.get(name.substring(0, slash));
+        Command above =
+                slash < 0 || slash == name.length() - 1 ? null : commands.get().get(name.substring(0, slash));
         return above == null ? null : new Invocation(above, name.substring(slash + 1));
     }
 

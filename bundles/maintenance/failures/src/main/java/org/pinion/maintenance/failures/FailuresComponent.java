@@ -34,6 +34,7 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinFailurePolicy;
 import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.toolkit.job.DormantListener;
 
 /** Applies the deadlines of this peer's failed pins, and serves the commands for those of the whole cluster. */
 @Component(
@@ -59,9 +60,10 @@ public final class FailuresComponent implements ProblemSource, FigureSource {
         deadlines = new PinDeadlines(services, records, deadline);
         CopyInspector inspector = new CopyInspector(services, records);
         services.queries().answer(CopyInspector.QUERY, (caller, request) -> inspector.inspect(request.depths()));
-        parts.provide(StatusListener.class, new FailureJobs(executors, parts, records, deadlines));
+        FailureJobs jobs = new FailureJobs(executors, parts, records, deadlines);
+        deadlines.onCount(new DormantListener<>(parts, StatusListener.class, jobs, deadlines::hasFailures)::update);
         parts.provide(PinFailurePolicy.class, deadlines);
-        parts.provide(EndpointProvider.class, new FailureEndpoints(services));
+        parts.provide(EndpointProvider.class, () -> new FailureEndpoints(services).endpoints());
     }
 
     private static Duration deadline(Map<String, Object> properties) {

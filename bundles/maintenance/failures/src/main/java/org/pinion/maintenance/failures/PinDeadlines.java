@@ -41,6 +41,7 @@ final class PinDeadlines implements PinFailurePolicy {
     private final FailureServices services;
     private final FailureRecords records;
     private volatile Duration defaultDeadline;
+    private volatile Runnable onCount = () -> {};
 
     /** The number of rows, and of those past their deadline; exact after {@link #recount}. */
     private final AtomicLong failing = new AtomicLong();
@@ -53,6 +54,11 @@ final class PinDeadlines implements PinFailurePolicy {
         this.records = records;
         this.defaultDeadline = defaultDeadline;
         pastDeadlineSince = services.executors().clock().instant();
+    }
+
+    /** Sets what is called after {@link #hasFailures} may have changed, before the tracker reports the failure. */
+    void onCount(Runnable listener) {
+        onCount = listener;
     }
 
     void setDefaultDeadline(Duration deadline) {
@@ -94,6 +100,7 @@ final class PinDeadlines implements PinFailurePolicy {
         }
         count(earlier, -1);
         count(failure, 1);
+        onCount.run();
         return failure.error();
     }
 
@@ -133,6 +140,7 @@ final class PinDeadlines implements PinFailurePolicy {
         records.get(cid).ifPresent(failure -> {
             records.delete(cid);
             count(failure, -1);
+            onCount.run();
         });
     }
 
@@ -141,5 +149,6 @@ final class PinDeadlines implements PinFailurePolicy {
         failing.set(0);
         pastDeadline.set(0);
         all.forEach(failure -> count(failure, 1));
+        onCount.run();
     }
 }

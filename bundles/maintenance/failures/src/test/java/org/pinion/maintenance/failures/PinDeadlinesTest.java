@@ -97,6 +97,7 @@ class PinDeadlinesTest {
         review(pin, ERROR, 2);
 
         services.part(StatusListener.class).get().statusChanged(pin.cid(), TrackerStatus.PINNED, "", 0);
+        assertThat(services.part(StatusListener.class).now()).isNull();
 
         assertThat(failures.problems()).isEmpty();
         assertThat(review(pin, ERROR, 1)).isEqualTo(ERROR);

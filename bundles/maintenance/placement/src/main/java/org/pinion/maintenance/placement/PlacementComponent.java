@@ -59,7 +59,8 @@ public final class PlacementComponent {
         parts.provide(ProblemSource.class, violations);
         parts.provide(FigureSource.class, violations);
         parts.provide(MoveSource.class, violations);
-        parts.provide(EndpointProvider.class, new PlacementEndpoints(parts, executors, engine, directory));
+        parts.provide(
+                EndpointProvider.class, () -> new PlacementEndpoints(parts, executors, engine, directory).endpoints());
     }
 
     @Modified

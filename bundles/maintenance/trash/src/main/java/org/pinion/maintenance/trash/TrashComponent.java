@@ -13,6 +13,7 @@
  */
 package org.pinion.maintenance.trash;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +26,12 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.table.PolicyGate;
@@ -63,10 +62,8 @@ public final class TrashComponent {
         jobs = new TrashJobs(executors, parts, trash, releases, copies);
         endpoints = new TrashEndpoints(executors.clock(), parts, copies);
         read(section);
-        parts.provide(PinsetListener.class, trash);
         parts.provide(UnpinRetention.class, trash);
         parts.provide(ReclaimableContent.class, releases);
-        parts.provide(StatusListener.class, jobs);
         parts.provide(ProblemSource.class, jobs);
         parts.provide(FigureSource.class, this::figures);
         parts.provide(EndpointProvider.class, endpoints);
@@ -84,7 +81,12 @@ public final class TrashComponent {
 
     private void read(Map<String, Object> section) {
         SectionValues values = SectionValues.of(section);
-        trash.retention(values.duration("retention"));
+        Duration retention = values.duration("retention");
+        if (!retention.isZero()) {
+            // This comes first, so that the journal gets no removal that the listener misses.
+            jobs.listen();
+        }
+        trash.retention(retention);
         highWaterPercent = values.count("kubo_high_water");
     }
 

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
@@ -33,6 +35,7 @@ import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.job.DormantListener;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -53,6 +56,8 @@ final class TrashJobs implements StatusListener, ProblemSource {
     private final Job recording;
     private final Job expiry;
     private final LastingProblem stuck;
+    private final List<DormantListener<?>> listeners;
+    private volatile boolean used;
     private volatile int highWaterPercent = 100;
     private volatile boolean diskFull;
 
@@ -76,6 +81,16 @@ final class TrashJobs implements StatusListener, ProblemSource {
                 .pausable()
                 .buildAsync(this::expire);
         stuck = new LastingProblem("trash-stuck", INTERVAL.multipliedBy(4), executors);
+        BooleanSupplier inUse = () -> used;
+        listeners = List.of(
+                new DormantListener<>(parts, PinsetListener.class, trash, inUse),
+                new DormantListener<>(parts, StatusListener.class, this, inUse));
+    }
+
+    /** Follows the pin set and the tracker from now on, because the trash is being switched on or has entries. */
+    void listen() {
+        used = true;
+        listeners.forEach(DormantListener::update);
     }
 
     /** Applies changed settings. */
@@ -110,6 +125,7 @@ final class TrashJobs implements StatusListener, ProblemSource {
 
     private Next record() {
         if (trash.update().size() > 0) {
+            listen();
             expiry.wakeAfter(Collections.min(List.of(trash.retention(), INTERVAL)));
         }
         return Next.IDLE;

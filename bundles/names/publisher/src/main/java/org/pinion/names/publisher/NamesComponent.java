@@ -16,6 +16,7 @@ package org.pinion.names.publisher;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -47,6 +48,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
@@ -60,6 +62,7 @@ import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.query.Queries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,8 +85,8 @@ public final class NamesComponent {
     private final NameLookup lookup;
     private final NameStore store;
     private final FollowJob follower;
-    private final NameJobs jobs;
-    private final SendingJobs sending;
+    private final Dormant<NameJobs> jobs;
+    private final Dormant<SendingJobs> sending;
     private final Lane loader;
     private final Executors executors;
     private final InstantSource clock;
@@ -116,31 +119,28 @@ public final class NamesComponent {
         PublishingPeers peers = new PublishingPeers(self, store, parts);
         RecordSigner signer = new RecordSigner(
                 store, secrets, peers, new Queries(parts), () -> clock.instant().plus(settings.lifetime()));
-        VersionPins pins = new VersionPins(parts);
         NamePublisher publisher = new NamePublisher(self, store, secrets, peers, signer, executors, events);
-        RecordRenewal renewal = new RecordRenewal(store, publisher, signer, peers, executors);
+        // Its peer is chosen beforehand, or every peer would start a version for the first follow.
         follower = new FollowJob(self, store, () -> settings, parts, executors, events);
-        jobs = new NameJobs(
-                store,
-                peers,
-                signer,
-                (run, history) -> renewal.renew(run, history, settings),
-                follower,
-                parts,
-                executors);
-        sending = new SendingJobs(store, () -> settings, parts, executors);
-        NameRequests requests = new NameRequests(self, this::loadedStore, () -> settings, parts);
-        List<EndpointProvider> endpoints = List.of(
-                new NameEndpoints(requests, publisher, pins, parts, executors),
-                new NameUploadEndpoint(requests, parts),
-                new NameKeyEndpoints(requests, publisher, parts),
-                new FollowEndpoints(requests, follower, clock));
-
+        jobs = new Dormant<>(() -> {
+            RecordRenewal renewal = new RecordRenewal(store, publisher, signer, peers, executors);
+            return new NameJobs(
+                    store,
+                    peers,
+                    signer,
+                    (run, history) -> renewal.renew(run, history, settings),
+                    follower,
+                    parts,
+                    executors);
+        });
+        sending = new Dormant<>(() -> new SendingJobs(store, () -> settings, parts, executors));
         store.start(this::storeChanged);
-        parts.provide(ProblemSource.class, jobs);
+        parts.provide(
+                ProblemSource.class,
+                () -> jobs.ifBuilt().map(NameJobs::problems).orElse(List.of()));
         signer.answer();
-        peers.answer(jobs::isWorking);
-        endpoints.forEach(provider -> parts.provide(EndpointProvider.class, provider));
+        peers.answer(() -> jobs.ifBuilt().map(NameJobs::isWorking).orElseGet(follower::isEligible));
+        parts.provide(EndpointProvider.class, new Dormant<>(() -> endpoints(self, publisher))::get);
         Part<Datastore> datastore = parts.of(Datastore.class);
         datastore.listen(() -> {
             if (datastore.now() != null) {
@@ -148,6 +148,17 @@ public final class NamesComponent {
             }
         });
         loadSoon();
+    }
+
+    private List<Endpoint> endpoints(PeerId self, NamePublisher publisher) {
+        NameRequests requests = new NameRequests(self, this::loadedStore, () -> settings, parts);
+        return Stream.<EndpointProvider>of(
+                        new NameEndpoints(requests, publisher, new VersionPins(parts), parts, executors),
+                        new NameUploadEndpoint(requests, parts),
+                        new NameKeyEndpoints(requests, publisher, parts),
+                        new FollowEndpoints(requests, follower, clock))
+                .flatMap(provider -> provider.endpoints().stream())
+                .toList();
     }
 
     /** A peer that is starting does not become ready before this attempt to read its names has ended. */
@@ -188,7 +199,7 @@ public final class NamesComponent {
         }
     }
 
-    /** Also called after the first load, which starts the jobs. */
+    /** Also called after the first load. */
     private void storeChanged(List<String> names) {
         lookup.update(store.all());
         if (!isLoaded) {
@@ -200,9 +211,14 @@ public final class NamesComponent {
     }
 
     private void wakeJobs(List<String> names) {
-        jobs.changed(names);
-        sending.wake();
         follower.wake();
+        if (!names.isEmpty()) {
+            // The first name builds the jobs, which registers services, so this too has to leave the store's lock.
+            loader.executeAlways(() -> {
+                jobs.get().changed(names);
+                sending.get().wake();
+            });
+        }
     }
 
     @Modified
