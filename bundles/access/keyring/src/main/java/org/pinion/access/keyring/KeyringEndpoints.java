@@ -37,7 +37,6 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.events.EventLog;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.query.Queries;
@@ -46,15 +45,11 @@ import org.pinion.toolkit.query.Queries;
 @Component(name = "org.pinion.access.keyring", service = EndpointProvider.class, immediate = true)
 public final class KeyringEndpoints implements EndpointProvider {
     private static final String TAG = "Cluster secret";
-    private static final Parameter EXCLUDE = Parameter.query(
-            "exclude", ApiSchema.arrayOf(ApiSchema.PEER), "A peer to leave out, by name or ID; it keeps its secret");
 
     private final PeerId self;
     private final ClusterSecretStore store;
     private final Parts parts;
-    private final Part<PeerNames> names;
     private final Queries queries;
-    private final Part<TrustPolicy> trust;
 
     /** Begins to answer the steps that other peers coordinate. */
     @Activate
@@ -66,9 +61,7 @@ public final class KeyringEndpoints implements EndpointProvider {
         self = secrets.peerId();
         this.store = store;
         parts = new Parts(context);
-        names = parts.of(PeerNames.class);
         queries = new Queries(parts);
-        trust = parts.of(TrustPolicy.class);
         LocalKeyring local = new LocalKeyring(store, parts.of(Host.class, "(pinion.host=cluster)"), events::publish);
         queries.answer(LocalKeyring.QUERY, (caller, request) -> local.answer(request));
     }
@@ -107,12 +100,16 @@ public final class KeyringEndpoints implements EndpointProvider {
 
     private Endpoint step(
             String name, String word, String summary, BiFunction<Rotation, ClusterSecrets, String> action) {
+        Parameter exclude = Parameter.query(
+                "exclude",
+                ApiSchema.arrayOf(ApiSchema.PEER),
+                "A peer to leave out, by name or ID; it keeps its secret");
         return Endpoint.post(name, "/secret/" + word, summary)
                 .tag(TAG)
-                .parameters(EXCLUDE)
+                .parameters(exclude)
                 .response(Documents.json(CommandResult.class))
                 .command(EndpointCommand.of("secret " + word).shownAs("{message}"))
-                .json(call -> new CommandResult(run(call.texts(EXCLUDE.name()), action)));
+                .json(call -> new CommandResult(run(call.texts(exclude.name()), action)));
     }
 
     private synchronized String run(List<String> excluded, BiFunction<Rotation, ClusterSecrets, String> action) {
@@ -121,14 +118,14 @@ public final class KeyringEndpoints implements EndpointProvider {
 
     /** Followers and untrusted peers never take part, because a rotation is how they are shut out. */
     private Rotation rotation(List<String> excluded) {
-        PeerNames members = names.get();
+        PeerNames members = parts.of(PeerNames.class).get();
         Set<PeerId> leftOut = new HashSet<>();
         excluded.forEach(peer -> leftOut.add(members.resolve(peer)));
         if (leftOut.contains(self)) {
             throw new IllegalArgumentException("this peer cannot exclude itself; run the command at another peer");
         }
         members.live().stream().filter(member -> !member.writes()).forEach(member -> leftOut.add(member.peer()));
-        TrustPolicy policy = trust.get();
+        TrustPolicy policy = parts.of(TrustPolicy.class).get();
         List<PeerId> participants = members.members().stream()
                 .filter(peer -> peer.equals(self) || (policy.isTrusted(peer) && !leftOut.contains(peer)))
                 .toList();
@@ -137,7 +134,12 @@ public final class KeyringEndpoints implements EndpointProvider {
 
     private SecretFingerprints row(PeerId peer, KeyringState state) {
         return new SecretFingerprints(
-                peer, names.get().name(peer), state.current(), state.next(), state.previous(), state.obstacle());
+                peer,
+                parts.of(PeerNames.class).get().name(peer),
+                state.current(),
+                state.next(),
+                state.previous(),
+                state.obstacle());
     }
 
     /** Stops answering other peers. The host keeps its secrets. */

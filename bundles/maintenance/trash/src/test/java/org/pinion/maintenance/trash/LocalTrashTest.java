@@ -32,6 +32,7 @@ import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -85,6 +86,21 @@ class LocalTrashTest {
         assertThat(peer.held()).isEmpty();
         assertThat(peer.state.removedPin(cid(2))).isEmpty();
         assertThat(peer.figure("pinion_trash_pins")).isZero();
+    }
+
+    @Test
+    void aTrashThatIsOffHasNoListenersAndKeepsTheFirstUnpinAfterItIsSwitchedOn() {
+        peer.trash.close();
+        peer.startTrash(Duration.ZERO);
+        trash(1);
+        assertThat(peer.world.services.part(PinsetListener.class).now()).isNull();
+        assertThat(peer.world.services.part(StatusListener.class).now()).isNull();
+
+        peer.trash.modified(TrashPeer.section(RETENTION));
+        trash(2);
+
+        assertThat(peer.held()).containsExactly(2);
+        assertThat(peer.figure("pinion_trash_pins")).isOne();
     }
 
     @Test
