@@ -88,7 +88,7 @@ public final class Bench {
         this.folder = folder;
     }
 
-    /** Runs the named parts, or all, in a folder that is removed afterwards. {@code -Dname=value} sets a system property. */
+    /** Runs the named parts, all of them, or {@link CompareBench}, in a folder that is removed afterwards. {@code -Dname=value} sets a system property. */
     public static void main(String[] arguments) throws Exception {
         List<String> wanted = new ArrayList<>();
         for (String argument : arguments) {
@@ -102,8 +102,12 @@ public final class Bench {
         Program.distribution(); // says at once what to do when there is none
         Path folder = Files.createTempDirectory("pinion-bench");
         try {
+            makeArchives(Program.distribution(), folder);
+            if (wanted.indexOf("compare") == 0) {
+                CompareBench.run(folder, wanted.subList(1, wanted.size()));
+                return;
+            }
             Bench bench = new Bench(folder);
-            makeArchives(folder);
             for (String part : wanted.isEmpty() ? PARTS : wanted) {
                 bench.run(part);
             }
@@ -161,10 +165,13 @@ public final class Bench {
     }
 
     /** Classes are archived in the background at first use; here that would be counted. */
-    private static void makeArchives(Path folder) {
+    static void makeArchives(Path distribution, Path folder) {
         for (String program : List.of("ipfs-cluster-service", "ipfs-cluster-ctl")) {
             Map<String, String> environment = Map.of("PINION_WAIT_FOR_ARCHIVE", "1");
-            Program.ours(environment, folder, program, "--version").expectSuccess();
+            ForeignProcess.run(
+                    folder,
+                    environment,
+                    List.of(distribution.resolve("bin/" + program).toString(), "--version"));
         }
     }
 
@@ -323,9 +330,10 @@ public final class Bench {
         return median(values);
     }
 
-    /** The middle one; of an even number the upper of the two. */
+    /** The middle value, or the mean of the two in the middle. */
     static double median(List<Double> values) {
-        return values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow();
+        List<Double> sorted = values.stream().sorted().toList();
+        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }
 
     private static void delete(Path path) {

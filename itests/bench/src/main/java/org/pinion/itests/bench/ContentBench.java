@@ -16,6 +16,7 @@ package org.pinion.itests.bench;
 import static org.pinion.itests.bench.ContentOptions.FILES;
 import static org.pinion.itests.bench.ContentOptions.MEGABYTES;
 import static org.pinion.itests.bench.ContentOptions.ROWS;
+import static org.pinion.itests.bench.RandomFile.FILE_BYTES;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,13 +25,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.pinion.itests.bench.ContentCluster.Added;
 import org.pinion.itests.bench.SideBySide.Column;
 import org.pinion.itests.bench.SideBySide.Work;
 import org.pinion.itests.testkit.Children;
@@ -45,8 +46,7 @@ final class ContentBench {
     private static final int PEERS = 3;
     private static final int SHORT_ROUNDS = 3;
     private static final int WARM_UP_SHARE = 8;
-    private static final int FILE_BYTES = 4096;
-    private static final int FILES_PER_FOLDER = 100;
+
     private static final double REQUESTS_PER_CPU_FIGURE = 10_000;
     private static final Pattern WRK_RESULT = Pattern.compile("(?s)(\\d+) requests in.*Requests/sec:\\s*([\\d.]+)");
 
@@ -73,9 +73,6 @@ final class ContentBench {
             this.cpu = cpu;
         }
     }
-
-    /** Content that all peers have pinned, and the seconds until then; {@code add} returned earlier. */
-    private record Added(String cid, double seconds, double cpuSeconds, double secondsOfAdd, double cpuSecondsOfAdd) {}
 
     private final Path folder;
     private final Path file;
@@ -165,11 +162,11 @@ final class ContentBench {
 
     private void smallFiles(Side side, ContentCluster cluster) throws Exception {
         Path tree = folder.resolve("tree");
-        List<String> names = writeTree(tree);
-        Added added = add(cluster, tree);
+        List<String> names = RandomFile.makeTree(tree, FILES, random.nextLong());
+        Added added = cluster.addUntilPinned(tree);
         for (int round = 0; ROWS.contains("files") && round < ContentOptions.rounds(SHORT_ROUNDS); round++) {
-            writeTree(tree);
-            added = add(cluster, tree);
+            RandomFile.makeTree(tree, FILES, random.nextLong());
+            added = cluster.addUntilPinned(tree);
             record(SMALL, side, added.seconds(), added.cpuSeconds());
         }
         String root = cluster.gatewayUrls(added.cid()).get(PEERS - 1) + "/";
@@ -304,49 +301,13 @@ final class ContentBench {
     }
 
     private Added addFile(ContentCluster cluster, int megabytes) throws IOException {
-        return add(cluster, RandomFile.make(file, megabytes, random.nextLong()));
-    }
-
-    private Added add(ContentCluster cluster, Path path) throws IOException {
-        Bench.sync(folder);
-        List<Double> daemons = cluster.daemonCpuSeconds();
-        double cpu = cluster.cpuSeconds();
-        long start = System.nanoTime();
-        String cid = cluster.add(path, ContentOptions.ADD_OPTIONS);
-        double returned = (System.nanoTime() - start) / 1e9;
-        double cpuOfAdd = cluster.cpuSeconds() - cpu;
-        cluster.awaitPinned(cid);
-        Added added = new Added(cid, (System.nanoTime() - start) / 1e9, cluster.cpuSeconds() - cpu, returned, cpuOfAdd);
-        System.err.printf(
-                Locale.ROOT,
-                "add returned after %.2f s, pinned after %.2f s; CPU seconds of the daemons:",
-                returned,
-                added.seconds());
-        List<Double> after = cluster.daemonCpuSeconds();
-        for (int i = 0; i < after.size(); i++) {
-            System.err.printf(Locale.ROOT, " %.2f", after.get(i) - daemons.get(i));
-        }
-        System.err.println();
-        return added;
+        return cluster.addUntilPinned(RandomFile.make(file, megabytes, random.nextLong()));
     }
 
     private void compareEverywhere(ContentCluster cluster, Added added) throws IOException {
         for (String url : cluster.gatewayUrls(added.cid())) {
             Download.compare(url, file);
         }
-    }
-
-    /** Fills the small files with new content and returns their relative paths. */
-    private List<String> writeTree(Path tree) throws IOException {
-        List<String> names = new ArrayList<>();
-        byte[] content = new byte[FILE_BYTES];
-        for (int i = 0; i < FILES; i++) {
-            String parent = "folder" + i / FILES_PER_FOLDER;
-            random.nextBytes(content);
-            Files.write(Files.createDirectories(tree.resolve(parent)).resolve("file" + i), content);
-            names.add(parent + "/file" + i);
-        }
-        return names;
     }
 
     /** What {@code wrk} reports. */

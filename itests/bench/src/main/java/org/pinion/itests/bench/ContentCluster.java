@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -51,14 +52,26 @@ final class ContentCluster implements AutoCloseable {
         }
     }
 
+    /** Content that all peers have pinned, and the seconds until then; {@code add} returned earlier. */
+    record Added(String cid, double seconds, double cpuSeconds, double secondsOfAdd, double cpuSecondsOfAdd) {}
+
     private final Path folder;
+    private final Path distribution;
+    private final List<Peer> clusterPeers = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
-    private final List<Long> pids = new ArrayList<>();
+    private final List<Supplier<Long>> pids = new ArrayList<>();
     private final List<Supplier<String>> logs = new ArrayList<>();
     private final Deque<Runnable> stops = new ArrayDeque<>();
-    private String ctl = Program.named("ipfs-cluster-ctl");
+    private String ctl;
 
     ContentCluster(Path folder) throws IOException {
+        this(folder, Program.distribution());
+    }
+
+    /** A cluster whose Pinion peers run the given distribution. */
+    ContentCluster(Path folder, Path distribution) throws IOException {
+        this.distribution = distribution;
+        ctl = distribution.resolve("bin/ipfs-cluster-ctl").toString();
         this.folder = Files.createDirectories(folder);
     }
 
@@ -120,7 +133,9 @@ final class ContentCluster implements AutoCloseable {
                 json.withObject("/consensus/crdt").remove("rebroadcast_interval");
             });
             stops.push(peer::stop);
-            pids.add(peer.startWithoutWaiting(addresses.toArray(String[]::new)).pid());
+            peer.startWithoutWaiting(addresses.toArray(String[]::new));
+            pids.add(peer::pid);
+            clusterPeers.add(Peer.of(peer));
             logs.add(peer::log);
             awaitLine("IPFS Cluster is READY", peer::log);
             addresses.add(machine.peerAddress(clusterPort) + "/p2p/" + peer.id());
@@ -135,10 +150,10 @@ final class ContentCluster implements AutoCloseable {
     }
 
     private TestPeer pinionPeer(Machine machine) throws IOException {
-        machine.install(Path.of(Program.named("ipfs-cluster-service")), home());
-        TestPeer peer = new TestPeer("peer" + members.size(), home().resolve("peer")).of(home());
-        return peer.initUnhurried(
-                TestCluster.SECRET, json -> listen(json, machine, peer.clusterPort(), peer.apiPort()));
+        machine.install(distribution.resolve("bin/ipfs-cluster-service"), home());
+        TestPeer peer = new TestPeer("peer" + members.size(), home().resolve("peer")).of(distribution);
+        return peer.initUnhurried(TestCluster.SECRET, json -> listen(json, machine, peer.clusterPort(), peer.apiPort()))
+                .of(home());
     }
 
     private static void listen(ObjectNode json, Machine machine, int clusterPort, int apiPort) {
@@ -147,8 +162,10 @@ final class ContentCluster implements AutoCloseable {
     }
 
     private void start(TestPeer peer, Member member) {
-        pids.add(peer.startWithoutWaiting().pid());
-        stops.push(peer::stop);
+        peer.startWithoutWaiting();
+        pids.add(peer::pid);
+        clusterPeers.add(Peer.of(peer));
+        stops.push(peer::close);
         logs.add(peer::log);
         Await.until(peer.name() + " is ready", LIMIT, () -> member.get("/id").isEmpty() ? "no id" : "", peer::log);
     }
@@ -162,7 +179,7 @@ final class ContentCluster implements AutoCloseable {
                         .putArray("Swarm")
                         .add(machine.peerAddress(swarmPort)));
         stops.push(kubo::close);
-        pids.add(kubo.pid());
+        pids.add(kubo::pid);
         logs.add(kubo::log);
         awaitLine("Daemon is ready", kubo::log);
         return kubo;
@@ -191,11 +208,11 @@ final class ContentCluster implements AutoCloseable {
                 },
                 this::logs);
         awaitQuiet();
-        System.err.println("process ids: " + pids);
+        System.err.println("process ids: " + pids.stream().map(Supplier::get).toList());
     }
 
-    /** A peer goes on starting components after its first response; that is no part of an add. */
-    private void awaitQuiet() {
+    /** Waits for what goes on after a response, such as starting components and compiling. */
+    void awaitQuiet() {
         Await.until(
                 "the daemons are idle",
                 LIMIT,
@@ -211,6 +228,35 @@ final class ContentCluster implements AutoCloseable {
                     return used < QUIET_CPU_SECONDS ? "" : "busy for " + used + " s";
                 },
                 this::logs);
+    }
+
+    /** The peer that receives the adds. On loopback it can be stopped and started again. */
+    Peer firstPeer() {
+        return clusterPeers.get(0);
+    }
+
+    /** Adds a file or folder, and waits until all peers have pinned it. */
+    Added addUntilPinned(Path path) throws IOException {
+        Bench.sync(folder);
+        List<Double> daemons = daemonCpuSeconds();
+        double cpu = cpuSeconds();
+        long start = System.nanoTime();
+        String cid = add(path, ContentOptions.ADD_OPTIONS);
+        double returned = (System.nanoTime() - start) / 1e9;
+        double cpuOfAdd = cpuSeconds() - cpu;
+        awaitPinned(cid);
+        Added added = new Added(cid, (System.nanoTime() - start) / 1e9, cpuSeconds() - cpu, returned, cpuOfAdd);
+        System.err.printf(
+                Locale.ROOT,
+                "add returned after %.2f s, pinned after %.2f s; CPU seconds of the daemons:",
+                returned,
+                added.seconds());
+        List<Double> after = daemonCpuSeconds();
+        for (int i = 0; i < after.size(); i++) {
+            System.err.printf(Locale.ROOT, " %.2f", after.get(i) - daemons.get(i));
+        }
+        System.err.println();
+        return added;
     }
 
     /** Runs {@code ipfs-cluster-ctl add} at the first peer and returns the CID. */
@@ -248,12 +294,16 @@ final class ContentCluster implements AutoCloseable {
 
     /** The CPU seconds so far of the peers, their nodes and all clients. */
     double cpuSeconds() throws IOException {
-        return pids.stream().mapToDouble(ProcessUse::cpuSeconds).sum() + ProcessUse.clientCpuSeconds();
+        return pids.stream()
+                        .map(Supplier::get)
+                        .mapToDouble(ProcessUse::cpuSeconds)
+                        .sum()
+                + ProcessUse.clientCpuSeconds();
     }
 
     /** The CPU seconds so far of each daemon, in the order of their start. */
     List<Double> daemonCpuSeconds() {
-        return pids.stream().map(ProcessUse::cpuSeconds).toList();
+        return pids.stream().map(Supplier::get).map(ProcessUse::cpuSeconds).toList();
     }
 
     private String logs() {

@@ -16,6 +16,7 @@ package org.pinion.itests.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import org.pinion.itests.testkit.ForeignProcess;
 final class ProcessUse {
     private static final double KILOBYTES_PER_MEGABYTE = 1024;
     private static final double TICKS_PER_SECOND = 100;
+    private static final long IDLE_MILLIS = 200;
 
     private ProcessUse() {}
 
@@ -47,6 +49,25 @@ final class ProcessUse {
                         .mapToLong(Long::parseLong)
                         .sum()
                 / TICKS_PER_SECOND;
+    }
+
+    /** Waits until the programs that this process has started use less than a quarter of a core, or the time is over. */
+    static void awaitIdleChildren(Duration atMost) throws InterruptedException {
+        List<ProcessHandle> children = ProcessHandle.current().children().toList();
+        for (long waited = 0; waited < atMost.toMillis(); waited += IDLE_MILLIS) {
+            long before = cpuMillis(children);
+            Thread.sleep(IDLE_MILLIS);
+            if (cpuMillis(children) - before < IDLE_MILLIS / 4) {
+                return;
+            }
+        }
+    }
+
+    private static long cpuMillis(List<ProcessHandle> processes) {
+        return processes.stream()
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toMillis)
+                .sum();
     }
 
     /** A field of {@code /proc/<pid>/status} in MB. */

@@ -13,27 +13,24 @@
  */
 package org.pinion.itests.bench;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Three peers under raft: pins completed and acknowledged a second at the leader and at a follower, beside the reference's where it is; a fourth one joins. */
 final class RaftBench {
-    private static final int PEERS = 3;
+
     private static final int PINS = 200_000;
     private static final int CLIENTS = 32;
     private static final int TURNS = Integer.getInteger("pinion.bench.rounds", 3);
@@ -118,39 +115,13 @@ final class RaftBench {
         }
     }
 
-    private TestPeer peer(String name) {
-        return new TestPeer(name, folder.resolve(name)).initUnhurried(TestCluster.SECRET, json -> {
-            ObjectNode consensus = (ObjectNode) json.get("consensus");
-            consensus.remove("crdt");
-            consensus.putObject("raft");
-        });
-    }
-
     /** With the IPFS node that {@code node} sets. */
     private void ours(Load load, Consumer<ObjectNode> node, Samples samples) throws Exception {
-        List<TestPeer> peers = new ArrayList<>();
-        try {
-            for (int i = 0; i < PEERS; i++) {
-                peers.add(peer(load.name("ours" + i)));
-            }
-            List<String> ids = peers.stream().map(TestPeer::id).toList();
-            peers.forEach(peer -> {
-                peer.knows(peers);
-                peer.changeConfiguration(json -> {
-                    members(json, ids);
-                    node.accept(json);
-                });
-            });
-            peers.forEach(TestPeer::startWithoutWaiting);
-            peers.forEach(peer -> awaitAnswer(peer.apiPort(), "/health/ready", peer));
-            String state = peers.get(0).get("/health/raft").body();
-            TestPeer leader = peers.stream()
-                    .filter(peer -> state.contains("\"leader\":\"" + peer.id()))
-                    .findFirst()
-                    .orElseThrow();
-            TestPeer follower =
-                    peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            List<Integer> all = peers.stream().map(TestPeer::apiPort).toList();
+        try (RaftCluster cluster = new RaftCluster(folder.resolve(load.name("ours")))) {
+            cluster.startPinion(Program.distribution(), node);
+            Peer leader = cluster.leader();
+            Peer follower = cluster.follower();
+            List<Integer> all = cluster.apiPorts();
             int sentBefore = load.client.sent();
             load.warmUp(leader.apiPort(), all);
             load.warmUp(follower.apiPort(), all);
@@ -163,8 +134,6 @@ final class RaftBench {
                     "    memory at most of the leader with " + PINS + " pins (VmHWM)",
                     "MB",
                     ProcessUse.megabytes(leader.pid(), "VmHWM"));
-        } finally {
-            peers.forEach(TestPeer::close);
         }
     }
 
@@ -183,8 +152,8 @@ final class RaftBench {
         try (OutputStream out = Files.newOutputStream(lines)) {
             Pins.writeExport(out, PINS);
         }
-        try (TestPeer holder = peer("holder");
-                TestPeer joiner = peer("joiner")) {
+        try (TestPeer holder = RaftCluster.newPeer(Program.distribution(), folder, "holder");
+                TestPeer joiner = RaftCluster.newPeer(Program.distribution(), folder, "joiner")) {
             holder.service("state", "import", "-f", lines.toString()).expectSuccess();
             holder.start();
             Bench.awaitQuiet(holder);
@@ -200,43 +169,12 @@ final class RaftBench {
     }
 
     private void theirs(Load load, Path reference, KuboNode kubo, Samples samples) throws Exception {
-        List<ReferencePeer> peers = new ArrayList<>();
-        try {
-            List<String> ids = new ArrayList<>();
-            List<String> addresses = new ArrayList<>();
-            for (int i = 0; i < PEERS; i++) {
-                ReferencePeer peer =
-                        new ReferencePeer(reference, folder.resolve(load.name("theirs" + i)), kubo, "raft");
-                peers.add(peer);
-                ids.add(peer.id());
-                addresses.add(peer.clusterAddress());
-            }
-            for (ReferencePeer peer : peers) {
-                peer.configure(json -> members(json, ids));
-                String own = peer.clusterAddress();
-                peer.startWithoutWaiting(
-                        addresses.stream().filter(one -> !one.equals(own)).toArray(String[]::new));
-            }
-            peers.forEach(ReferencePeer::awaitAnswer);
-            String leads = Pattern.compile("Raft Leader: (\\w+)")
-                    .matcher(peers.get(0).log())
-                    .results()
-                    .reduce((earlier, later) -> later)
-                    .orElseThrow()
-                    .group(1);
-            ReferencePeer leader = peers.get(ids.indexOf(leads));
-            ReferencePeer follower =
-                    peers.stream().filter(peer -> peer != leader).findFirst().orElseThrow();
-            List<Integer> all = peers.stream().map(ReferencePeer::apiPort).toList();
-            measure(samples, load, List.of(leader.apiPort(), follower.apiPort()), all, MANY / 3);
-        } finally {
-            peers.forEach(ReferencePeer::close);
+        try (RaftCluster cluster = new RaftCluster(folder.resolve(load.name("theirs")))) {
+            cluster.startReference(reference, kubo);
+            List<Integer> ports =
+                    List.of(cluster.leader().apiPort(), cluster.follower().apiPort());
+            measure(samples, load, ports, cluster.apiPorts(), MANY / 3);
         }
-    }
-
-    private static void members(ObjectNode json, List<String> ids) {
-        ArrayNode all = ((ObjectNode) json.at("/consensus/raft")).putArray("init_peerset");
-        ids.forEach(all::add);
     }
 
     private static void awaitAnswer(int port, String path, TestPeer peer) {

@@ -15,11 +15,18 @@ package org.pinion.itests.bench;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Files of bytes that nothing can compress. */
 final class RandomFile {
+    /** The size of each file in a tree. */
+    static final int FILE_BYTES = 4096;
+
+    private static final int FILES_PER_FOLDER = 100;
     private static final int MEGABYTE = 1 << 20;
 
     private RandomFile() {}
@@ -36,5 +43,19 @@ final class RandomFile {
             out.getFD().sync();
         }
         return file;
+    }
+
+    /** Writes small files two levels deep and returns their relative paths. */
+    static List<String> makeTree(Path tree, int files, long seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<String> names = new ArrayList<>();
+        byte[] content = new byte[FILE_BYTES];
+        for (int i = 0; i < files; i++) {
+            String parent = "folder" + i / FILES_PER_FOLDER;
+            random.nextBytes(content);
+            Files.write(Files.createDirectories(tree.resolve(parent)).resolve("file" + i), content);
+            names.add(parent + "/file" + i);
+        }
+        return names;
     }
 }

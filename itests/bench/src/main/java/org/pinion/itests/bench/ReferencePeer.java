@@ -148,6 +148,14 @@ final class ReferencePeer implements AutoCloseable {
         }
     }
 
+    /** Ends the daemon at once; under Raft a stop waits for a quorum that may be gone. */
+    void kill() {
+        if (daemon != null) {
+            daemon.kill();
+            daemon = null;
+        }
+    }
+
     @Override
     public void close() {
         stop();

@@ -38,7 +38,12 @@ final class SideBySide {
      *
      * @param unit a rate if it has {@code /s}; for all others less is better
      */
-    record Work(String name, String unit) {}
+    record Work(String name, String unit) {
+        /** How many times better a figure is than another. */
+        double ratio(double figure, double other) {
+            return unit.contains("/s") ? figure / other : other / figure;
+        }
+    }
 
     private final Map<Work, Map<Column, List<Double>>> figures = new LinkedHashMap<>();
 
@@ -63,15 +68,14 @@ final class SideBySide {
         double pinion = median(work, Column.PINION);
         double reference = median(work, Column.REFERENCE);
         double limit = median(work, Column.LIMIT);
-        boolean rate = work.unit().contains("/s");
-        double share = rate ? pinion / limit : limit / pinion;
+        double share = work.ratio(pinion, limit);
         return String.format(
                 FORMAT,
                 work.name(),
                 work.unit(),
                 number(reference),
                 number(pinion),
-                number(rate ? pinion / reference : reference / pinion),
+                number(work.ratio(pinion, reference)),
                 number(median(work, Column.REFERENCE_CPU)),
                 number(median(work, Column.PINION_CPU)),
                 number(limit),
@@ -82,7 +86,7 @@ final class SideBySide {
         return Bench.median(figures.getOrDefault(work, Map.of()).getOrDefault(column, List.of(Double.NaN)));
     }
 
-    private static String number(double value) {
+    static String number(double value) {
         return Double.isNaN(value) ? "" : String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.2f", value);
     }
 }

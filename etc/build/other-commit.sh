@@ -1,0 +1,43 @@
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+
+# shellcheck shell=bash disable=SC2154
+# Sourced with $root as the working folder, after a build of this checkout: builds the distribution of another commit.
+
+# link_repository FOLDER: a view of Maven's local repository without Pinion's artifacts.
+link_repository() {
+    local repository entry
+    read -r _ repository <"$root/target/stamps/repository"
+    mkdir -p "$1/org"
+    for entry in "$repository"/{*,org/*}; do
+        entry=${entry#"$repository"/}
+        [[ $entry =~ ^org(/pinion)?$ ]] || ln -s "$repository/$entry" "$1/$entry"
+    done
+}
+
+# build_commit COMMIT FOLDER: does nothing if FOLDER exists. The commit's artifacts have the same version as this checkout's, so
+# they must not get into the same repository.
+build_commit() (
+    [ ! -d "$2" ] || return 0
+    if [ "$(git rev-parse --is-shallow-repository)" = true ] && ! git cat-file -e "$1" 2>/dev/null; then
+        git fetch --quiet --unshallow || echo "this clone is shallow, and its history cannot be fetched" >&2
+    fi
+    sources=$(mktemp -d)
+    trap 'rm -rf "$sources"' EXIT
+    mkdir -p "${2%/*}" && git archive "$1" | tar -x -C "$sources" && cd "$sources" && link_repository "$sources/repository" || return
+    profile=main-only
+    grep -qF "<id>$profile</id>" pom.xml || profile=fast
+    mvn -B -T2 -P"$profile" -DskipTests -Dmaven.test.skip=true -Dmaven.repo.local="$sources/repository" -Dassembly.skipAssembly \
+        install -pl karaf-assembly -am &&
+        mv karaf-assembly/target/pinion "$2" &&
+        PINION_WAIT_FOR_ARCHIVE=1 "$2/bin/ipfs-cluster-service" version
+)
