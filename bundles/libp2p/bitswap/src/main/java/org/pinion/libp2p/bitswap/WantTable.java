@@ -35,7 +35,7 @@ import org.pinion.ipld.multiformats.PeerId;
  *
  * <p>Peers that delivered are asked for blocks directly, the least busy first, so that a DAG comes from all who have it.
  * When there are none, a {@link WantBroadcast} asks who has the block, and the first that says so is asked for it. A
- * peer that has not keeps the want and answers when it gets the block.
+ * peer that lacks it keeps the want and answers when it gets the block, unless another one is asked in its place.
  */
 final class WantTable {
     static final Duration STALLED = Duration.ofSeconds(10);
@@ -167,6 +167,9 @@ final class WantTable {
         if (want.from == peer) {
             want.from = null;
             place(want, now);
+            if (want.from != null) {
+                want.withdrawFrom(peer);
+            }
             fill(now);
         }
     }

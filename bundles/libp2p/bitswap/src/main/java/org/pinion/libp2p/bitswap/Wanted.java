@@ -105,6 +105,17 @@ final class Wanted {
         promised = true;
     }
 
+    /**
+     * Cancels the request at a peer that lacks the block. Holders of a new pin fetch it at the same time, so that peer would soon send a
+     * duplicate. The next broadcast includes it again.
+     */
+    void withdrawFrom(WantPeer peer) {
+        asked.remove(peer);
+        rotation.remove(peer);
+        lastSerial = Math.min(lastSerial, peer.serial - 1);
+        peer.drop(this, true);
+    }
+
     boolean isOverdueGuess(long now) {
         return !promised && isSilent(GUESS_TIMEOUT, now);
     }

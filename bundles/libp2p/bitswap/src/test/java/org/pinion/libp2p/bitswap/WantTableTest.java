@@ -495,4 +495,23 @@ class WantTableTest {
         assertThat(table.onBlock(B, hash(1), now)).isTrue();
         assertThat(sent(A)).containsExactly(Want.cancel(cid(1)));
     }
+
+    @Test
+    void aRequestThatMovesToAnotherPeerIsCancelledAtTheFirstUntilBothLackTheBlock() {
+        connect(A, B);
+        want(1);
+        table.onBlock(B, hash(1), now);
+        table.add(cid(2), A, now);
+        sent(A);
+
+        table.onDontHave(A, hash(2), now);
+
+        assertThat(sent(A)).containsExactly(Want.cancel(cid(2)));
+        assertThat(sent(B)).singleElement().matches(want -> !want.cancel() && !want.haveOnly());
+
+        table.onDontHave(B, hash(2), now);
+
+        assertThat(sent(A)).singleElement().matches(want -> !want.cancel() && want.haveOnly());
+        assertThat(sent(B)).isEmpty();
+    }
 }
