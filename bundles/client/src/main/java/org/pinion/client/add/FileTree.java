@@ -23,6 +23,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,7 +120,8 @@ public final class FileTree implements AddSource, AutoCloseable {
         Path file = item.file;
         Optional<String> absolute = Optional.of(file.toAbsolutePath().toString());
         try {
-            if (Files.isSymbolicLink(file)) {
+            BasicFileAttributes type = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (type.isSymbolicLink()) {
                 Path target = Files.readSymbolicLink(file);
                 if (!isExact(target, target.toString())) {
                     throw new IOException(file + ": the link's target is not UTF-8");
@@ -127,12 +129,12 @@ public final class FileTree implements AddSource, AutoCloseable {
                 byte[] text = target.toString().getBytes(StandardCharsets.UTF_8);
                 return new Entry(item.path, Kind.LINK, new ByteArrayInputStream(text), absolute);
             }
-            if (Files.isDirectory(file)) {
+            if (type.isDirectory()) {
                 push(item.path, file);
                 return new Entry(item.path, Kind.FOLDER, InputStream.nullInputStream(), absolute);
             }
             boolean meant = item.named && pipes;
-            if (!meant && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            if (!meant && !type.isRegularFile()) {
                 // opening a pipe would wait for somebody who writes into it
                 throw new IOException(file + " is no file, folder or link; leave it out");
             }

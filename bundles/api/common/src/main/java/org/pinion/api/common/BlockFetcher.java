@@ -46,6 +46,9 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     private final Deque<Cid> upcoming = new ArrayDeque<>();
     private final Set<Cid> expected = new HashSet<>();
 
+    /** Until a block was missing, looking ahead would only cost a lookup for each of the next blocks. */
+    private boolean missed;
+
     /** With {@code offline}, a block that is not stored locally is a {@link KuboApiException}. */
     public BlockFetcher(EmbeddedNode node, RequestDeadline deadline, boolean offline) {
         this(new NodeOrigin(node), deadline, offline);
@@ -97,13 +100,14 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         }
         byte[] data = origin.readLocal(cid);
         if (data == null) {
+            missed = true;
             data = fetch(cid);
         }
         if (!offline) {
             if (withChildren) {
                 expect(cid, data);
             }
-            if (inOrder) {
+            if (inOrder && missed) {
                 fetchAhead();
             }
         }

@@ -69,7 +69,7 @@ final class AddRoutes {
             query("progress", BOOLEAN, "Reports progress while a file is read"),
             query("stream-channels", BOOLEAN, "With false, the response is one JSON array"),
             query("format", choice("unixfs", "car"), "The format of the parts"),
-            query("local", BOOLEAN, "Stores the blocks only on this peer"),
+            query("local", BOOLEAN, "Waits only for this peer to store the blocks"),
             query("no-pin", BOOLEAN, "Stores the blocks without pinning them"),
             query("nocopy", BOOLEAN, "Not supported: true is refused"),
             query("shard", BOOLEAN, "Splits the content into shards on several peers"),
@@ -131,8 +131,9 @@ final class AddRoutes {
 
     private CompletionStage<Void> add(Exchange exchange) throws IOException {
         Exchange.Request request = exchange.request();
-        MultipartReader parts = new MultipartReader(
-                exchange.body(), request.header("content-type").orElse(""));
+        AddLines lines = new AddLines(exchange);
+        MultipartReader parts =
+                new MultipartReader(lines.body(), request.header("content-type").orElse(""));
         AddParams params = AddQuery.read(request, executors.clock().instant());
         boolean streamed = PinParameters.bool(request, "stream-channels", true);
         PinMerge merge = MergeParameters.of(request);
@@ -143,7 +144,7 @@ final class AddRoutes {
             throw PinParameters.bad(String.valueOf(e.getMessage()));
         }
         AddRequest call = new AddRequest(exchange, params, merge);
-        return streamed ? stream(exchange, source, call) : collect(exchange, source, call);
+        return streamed ? stream(exchange, source, call, lines) : collect(exchange, source, call);
     }
 
     /** Runs one add, and reports the roots that a merge found in the pin set. */
@@ -199,15 +200,14 @@ final class AddRoutes {
     }
 
     /** The status waits for the first line: most clients see no trailer, and would take a failure for a success. */
-    private CompletionStage<Void> stream(Exchange exchange, PartSource source, AddRequest call) throws IOException {
-        JsonBuffer line = Replies.buffer(exchange, LINE_BYTES);
-        call.run(source, added -> {
-            line.clear();
-            call.write(line, added);
-            line.raw('\n');
-            begin(exchange);
-            Replies.await(exchange.write(line.view()));
-        });
+    private CompletionStage<Void> stream(Exchange exchange, PartSource source, AddRequest call, AddLines lines)
+            throws IOException {
+        try (lines) {
+            call.run(source, added -> {
+                begin(exchange);
+                lines.add(out -> call.write(out, added));
+            });
+        }
         begin(exchange);
         return exchange.write(ByteBuffer.allocate(0));
     }

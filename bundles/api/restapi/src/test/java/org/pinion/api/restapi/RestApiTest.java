@@ -344,14 +344,14 @@ class RestApiTest {
     void tellsAFailureOfAnAddInTheTrailerAfterWhatWasAdded() throws IOException {
         api.cluster.failAt = Optional.of("b.txt");
         String part = "--b\r\nContent-Disposition: form-data; filename=\"%s\"\r\n\r\nhello\r\n";
-        String body = part.formatted("a.txt") + part.formatted("b.txt") + "--b--\r\n";
+        String body = part.formatted("a.txt") + part.formatted("second.txt") + part.formatted("b.txt") + "--b--\r\n";
         String request = "POST /add%s HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
                 + "Content-Type: multipart/form-data; boundary=b\r\nContent-Length: "
                 + body.length() + "\r\n\r\n" + body;
         assertThat(api.raw(request.formatted("")))
                 .startsWith("HTTP/1.1 200")
                 .contains("X-Chunked-Output: 1\r\n")
-                .contains("{\"name\":\"a.txt\",")
+                .contains("{\"name\":\"a.txt\",", "{\"name\":\"second.txt\",")
                 .endsWith("0\r\nX-Stream-Error: no space for b.txt\r\n\r\n");
         assertThat(api.raw(request.formatted("?stream-channels=false"))).startsWith("HTTP/1.1 500");
         api.cluster.failAt = Optional.of("a.txt");
