@@ -79,14 +79,16 @@ public final class ClusterHost {
             List<Multiaddr> announce,
             List<Multiaddr> noAnnounce,
             ClusterSettings.Resources resources,
-            String peerstoreFile) {
-        static RestartSettings of(ClusterSettings settings) {
+            String peerstoreFile,
+            boolean prefersTls) {
+        static RestartSettings of(ClusterSettings settings, boolean prefersTls) {
             return new RestartSettings(
                     settings.listen(),
                     settings.announce(),
                     settings.noAnnounce(),
                     settings.resources(),
-                    settings.peerstoreFile());
+                    settings.peerstoreFile(),
+                    prefersTls);
         }
     }
 
@@ -123,7 +125,7 @@ public final class ClusterHost {
     @Reference(policy = DYNAMIC, policyOption = GREEDY, unbind = "unsetConfig")
     synchronized void setConfig(ClusterConfig added) {
         config = added;
-        RestartSettings wanted = RestartSettings.of(added.settings());
+        RestartSettings wanted = RestartSettings.of(added.settings(), added.prefersTls());
         if (opened == null) {
             return;
         }
@@ -198,9 +200,10 @@ public final class ClusterHost {
         // Both are looked up before the host exists; otherwise their listeners would attach them a second time.
         Routings routing = routings.now();
         LocalDiscoveries discovery = discoveries.now();
-        opened = RestartSettings.of(settings);
+        boolean prefersTls = config != null && config.prefersTls();
+        opened = RestartSettings.of(settings, prefersTls);
         openedWith = settings;
-        RunningHost open = RunningHost.open(context, dependencies, settings);
+        RunningHost open = RunningHost.open(context, dependencies, settings, prefersTls);
         host = open;
         open.configureNatTraversal(config);
         if (routing != null) {

@@ -42,6 +42,7 @@ import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Routing;
 import org.pinion.libp2p.api.RoutingSettings;
 import org.pinion.libp2p.api.Routings;
+import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.config.ClusterConfig;
@@ -115,8 +116,9 @@ final class RunningHost {
      *
      * @throws IllegalStateException if it cannot listen; the message names the address
      */
-    static RunningHost open(BundleContext context, Dependencies dependencies, ClusterSettings settings) {
-        Host host = host(dependencies, settings);
+    static RunningHost open(
+            BundleContext context, Dependencies dependencies, ClusterSettings settings, boolean prefersTls) {
+        Host host = host(dependencies, settings, prefersTls);
         PubSub pubsub;
         try {
             acceptOtherSecrets(host, dependencies.secrets);
@@ -166,7 +168,7 @@ final class RunningHost {
         }
     }
 
-    private static Host host(Dependencies dependencies, ClusterSettings settings) {
+    private static Host host(Dependencies dependencies, ClusterSettings settings, boolean prefersTls) {
         NetworkSecret secret =
                 dependencies.secrets.clusterSecret().map(NetworkSecret::of).orElse(null);
         if (secret == null) {
@@ -178,6 +180,9 @@ final class RunningHost {
                 .withAnnounce(settings.announce(), settings.noAnnounce())
                 .withVersions(Versions.AGENT, "")
                 .withLimits(limits(settings), settings.dialPeerTimeout());
+        if (prefersTls) {
+            wanted = wanted.withSecureChannels(List.of(SecureChannel.TLS, SecureChannel.NOISE));
+        }
         try {
             return dependencies.hosts.open(wanted);
         } catch (IOException e) {

@@ -47,8 +47,10 @@ import org.pinion.libp2p.api.PubSubSettings;
 import org.pinion.libp2p.api.Routing;
 import org.pinion.libp2p.api.RoutingSettings;
 import org.pinion.libp2p.api.Routings;
+import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.api.Topic;
 import org.pinion.spi.cluster.Bandwidth;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
@@ -64,6 +66,7 @@ class ClusterHostTest {
     private final AtomicInteger opened = new AtomicInteger();
     private final AtomicBoolean refuse = new AtomicBoolean();
     private final List<PubSubSettings> pubsubSettings = new ArrayList<>();
+    private final List<SecureChannel> proposed = new ArrayList<>();
     private ClusterHost host;
 
     @BeforeEach
@@ -75,6 +78,7 @@ class ClusterHostTest {
                         throw new IOException("listen: address already in use");
                     }
                     opened.incrementAndGet();
+                    proposed.add(settings.secureChannels().get(0));
                     return plain;
                 },
                 (opened, settings) -> new NoPubSub(),
@@ -136,6 +140,25 @@ class ClusterHostTest {
                 .satisfies(settings -> assertThat(settings.peerExchange()).isFalse());
         host.setConfig(() -> Fakes.withResources(new ClusterSettings.Resources(true, 1 << 20, 0)));
         assertThat(opened.get()).as("opened anew").isGreaterThan(services);
+    }
+
+    @Test
+    void preferringTlsRestartsTheHostWithTlsFirst() {
+        host.activate();
+
+        host.setConfig(new ClusterConfig() {
+            @Override
+            public ClusterSettings settings() {
+                return Fakes.settings(false, true);
+            }
+
+            @Override
+            public boolean prefersTls() {
+                return true;
+            }
+        });
+
+        assertThat(proposed).containsExactly(SecureChannel.NOISE, SecureChannel.TLS);
     }
 
     @Test

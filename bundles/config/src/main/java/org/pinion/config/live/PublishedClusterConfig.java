@@ -26,6 +26,7 @@ record PublishedClusterConfig(
         FollowerShare share,
         boolean relays,
         boolean mapsPorts,
+        boolean prefersTls,
         JoinSettings joining,
         boolean configuresAuthenticator)
         implements ClusterConfig {}

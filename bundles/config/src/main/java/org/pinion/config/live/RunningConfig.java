@@ -176,6 +176,7 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
                 ClusterSettingsReader.share(values),
                 values.bool("enable_relay_hop"),
                 values.bool("port_mapping"),
+                values.bool("prefer_tls"),
                 ClusterSettingsReader.joining(next, flags),
                 next.selection().configuresAuthenticator()));
         List<ActiveSection> sections = new ArrayList<>(next.selection().active().values());

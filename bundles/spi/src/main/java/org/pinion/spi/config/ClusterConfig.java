@@ -36,6 +36,11 @@ public interface ClusterConfig {
         return false;
     }
 
+    /** Whether this peer proposes TLS before Noise when it dials. Both run inside the private network of the cluster secret. */
+    default boolean prefersTls() {
+        return false;
+    }
+
     /** What this peer takes of the pins that every peer holds, if it is a follower. */
     default FollowerShare share() {
         return FollowerShare.ALL;
