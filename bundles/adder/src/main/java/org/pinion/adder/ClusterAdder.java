@@ -173,7 +173,7 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
         try (MeteredSession session = new MeteredSession(
                 params.shard()
                         ? new ShardedSession(ports, options, !params.noPin(), lines)
-                        : new PlainSession(ports, options, !params.noPin()),
+                        : new PlainSession(ports, options, params),
                 limit,
                 params,
                 target::receive)) {

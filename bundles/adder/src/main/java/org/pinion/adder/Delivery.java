@@ -72,11 +72,18 @@ final class Delivery implements BlockSink, AutoCloseable {
     private boolean withholding;
 
     private boolean finished;
+    private boolean pushesAhead;
+    private @Nullable BestEffortPush ahead;
 
     /** Asks {@code router} for the peers when the first block comes, with its CID. */
     Delivery(Function<Cid, Ports.Route> router, Destinations destinations) {
         this.router = router;
         this.destinations = destinations;
+    }
+
+    /** Lets the allocated peers that are no targets receive blocks too, as far as they keep up. The last block must be the root. */
+    void pushAhead() {
+        pushesAhead = true;
     }
 
     /** Peers that the pin is for; empty before the first block. */
@@ -107,6 +114,10 @@ final class Delivery implements BlockSink, AutoCloseable {
                 settle(kept);
                 kept = null;
                 openPushes();
+                openPushAhead();
+            }
+            if (ahead != null) {
+                ahead.offer(node);
             }
             if (kept != null) {
                 kept.add(node);
@@ -163,6 +174,14 @@ final class Delivery implements BlockSink, AutoCloseable {
             if (push != null) {
                 copy.use(push);
             }
+        }
+    }
+
+    private void openPushAhead() {
+        List<PeerId> rest = new ArrayList<>(allocations);
+        copies.forEach(copy -> rest.remove(copy.peer()));
+        if (pushesAhead && rest.stream().anyMatch(destinations::mayPush)) {
+            ahead = new BestEffortPush(rest, destinations);
         }
     }
 
@@ -282,6 +301,9 @@ final class Delivery implements BlockSink, AutoCloseable {
                 return;
             }
             copies.forEach(Copy::end);
+            if (ahead != null) {
+                ahead.end(Objects.requireNonNull(lastBlock));
+            }
             for (Copy copy : copies) {
                 copy.await();
             }
@@ -338,6 +360,9 @@ final class Delivery implements BlockSink, AutoCloseable {
     /** Gives up what was not finished. */
     @Override
     public void close() {
+        if (ahead != null) {
+            ahead.close();
+        }
         if (!finished) {
             copies.forEach(Copy::abort);
         }

@@ -14,6 +14,7 @@
 package org.pinion.adder;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,6 +118,22 @@ final class Destinations implements AutoCloseable {
             }
         });
         return opened;
+    }
+
+    /** As {@link #openPushes}, on another thread; a failure results in no pushes. */
+    CompletableFuture<Collection<Destination>> openPushesLater(List<PeerId> peers) {
+        return dialers.<Collection<Destination>>call("too many adds at once", () -> {
+                    try {
+                        return openPushes(peers).values();
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                        return List.of();
+                    }
+                })
+                .exceptionally(failure -> {
+                    LOG.debug("no blocks are pushed to {}: {}", peers, failure.getMessage());
+                    return List.of();
+                });
     }
 
     private Map<PeerId, PushTicket> requestTickets(RpcClient client, List<PeerId> peers, PeerId sender)

@@ -20,6 +20,7 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.adder.AddParams;
 
 /** All blocks go to the same peers, and each root becomes one pin there. */
 final class PlainSession implements Session {
@@ -28,12 +29,14 @@ final class PlainSession implements Session {
     private final boolean pins;
     private final Delivery delivery;
 
-    /** Leaves roots unpinned unless {@code pins}. */
-    PlainSession(Ports ports, PinOptions options, boolean pins) {
+    PlainSession(Ports ports, PinOptions options, AddParams params) {
         this.ports = ports;
         this.options = options;
-        this.pins = pins;
-        delivery = new Delivery(ports.router(), ports.destinations());
+        pins = !params.noPin();
+        delivery = new Delivery(ports.router(), ports.destinations()); // The root of a CAR file can be anywhere in it.
+        if (pins && params.local() && !params.format().equals("car")) {
+            delivery.pushAhead();
+        }
     }
 
     @Override

@@ -14,8 +14,13 @@
 package org.pinion.adder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -45,7 +52,7 @@ class DeliveryTest {
     private final CompletableFuture<Void> resume = new CompletableFuture<>();
 
     /** An embedded node that reaches no other node. */
-    private static final class IsolatedNode implements BlockPush {
+    private static class IsolatedNode implements BlockPush {
         private final PeerId id = PeerId.of(PrivateKey.generate(KeyType.ED25519));
 
         @Override
@@ -61,6 +68,49 @@ class DeliveryTest {
         @Override
         public Map<PushTicket, PushStream> open(List<PushTicket> chain) {
             return Map.of();
+        }
+    }
+
+    /** A node whose one holder accepts three blocks and then stalls. */
+    private static final class StallingPush extends IsolatedNode implements PushStream {
+        private final List<Cid> sent = new ArrayList<>();
+        private final CompletableFuture<String> outcome = new CompletableFuture<>();
+
+        @Override
+        public Map<PushTicket, PushStream> open(List<PushTicket> chain) {
+            return chain.isEmpty() ? Map.of() : Map.of(chain.get(0), this);
+        }
+
+        @Override
+        public boolean awaitCapacity(Duration timeout) {
+            assertThat(timeout).isZero();
+            return sent.size() < 3;
+        }
+
+        @Override
+        public boolean send(Block block) {
+            return sent.add(block.cid());
+        }
+
+        @Override
+        public long receivedBytes() {
+            return 0;
+        }
+
+        @Override
+        public long backlogBytes() {
+            return 0;
+        }
+
+        @Override
+        public CompletableFuture<Void> end() {
+            outcome.complete("ended");
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public void abort() {
+            outcome.complete("aborted");
         }
     }
 
@@ -137,5 +187,47 @@ class DeliveryTest {
         assertThat(add(LARGE_BYTES)).containsExactly(cluster.other);
 
         assertThat(cluster.store(cluster.other).blocks).hasSize(49);
+    }
+
+    /** Uploads until the holder has stalled, and then the rest. */
+    private Cid addLocally(StallingPush push, InputStream rest) throws IOException {
+        cluster.services.put(BlockPush.class, push);
+        cluster.ticket = push.issueTicket(cluster.self);
+        cluster.store(cluster.other);
+        Params params = new Params();
+        params.local = true;
+        InputStream untilStalled = new InputStream() {
+            private long position;
+
+            @Override
+            public int read() {
+                return push.sent.size() < 3 ? (int) (position++ % 251) : -1;
+            }
+        };
+        return cluster.adder.add(
+                new Source().file("f", new SequenceInputStream(untilStalled, rest)), params.get(), lines::add);
+    }
+
+    @Test
+    void localAddPushesWhatAHolderTakesAndTheRootWithoutWaitingForIt() throws Exception {
+        StallingPush push = new StallingPush();
+
+        Cid root = addLocally(push, new ByteArrayInputStream(Source.content("rest", 1 << 20)));
+
+        assertThat(push.sent).hasSize(4).endsWith(root);
+        assertThat(push.outcome).isCompletedWithValue("ended");
+        assertThat(cluster.store(cluster.other).blocks).as("blocks by RPC").isEmpty();
+        assertThat(cluster.pins.get(0).allocations()).containsExactly(cluster.self, cluster.other);
+    }
+
+    @Test
+    void failedLocalAddCancelsItsPushes() throws Exception {
+        StallingPush push = new StallingPush();
+        InputStream broken = InputStream.nullInputStream();
+        broken.close();
+
+        assertThatThrownBy(() -> addLocally(push, broken)).isInstanceOf(IOException.class);
+
+        assertThat(push.outcome).isCompletedWithValue("aborted");
     }
 }
