@@ -256,7 +256,7 @@ public final class ComponentList implements Components {
                     type.isEmpty() || described.contains(pid) || bundle.getState() == Bundle.UNINSTALLED
                             ? null
                             : bundle.adapt(BundleStartLevel.class);
-            if (level != null && level.isPersistentlyStarted() && level.getStartLevel() > LAST_START_LEVEL) {
+            if (level != null && level.getStartLevel() > LAST_START_LEVEL) {
 
                 rows.add(new Row(
                         type,

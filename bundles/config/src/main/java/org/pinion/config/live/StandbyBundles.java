@@ -22,18 +22,21 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
+import org.osgi.framework.BundleException;
 import org.osgi.framework.BundleListener;
-import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.pinion.common.Waits;
 import org.pinion.spi.ClusterException;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the bundles of the consensus, datastore and connector that were not chosen from starting. They get a start level that
- * the framework never reaches, which is independent of an operator's {@code bundle:stop}. Thread-safe.
+ * Keeps the bundles of the consensus, datastore and connector that were not chosen from starting. They are stopped and get a start
+ * level that the framework never reaches, which tells them from bundles that an operator stopped. Thread-safe.
  */
 public final class StandbyBundles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.config");
+
     /** Symbolic names, which are also PIDs. The embedded node's bundle always starts, because it serves {@code gc status}. */
     private static final Set<String> ALTERNATIVES = Set.of(
             "org.pinion.consensus.crdt",
@@ -48,7 +51,7 @@ public final class StandbyBundles implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(10);
 
     private final BundleContext context;
-    private final SynchronousBundleListener listener = this::bundleChanged;
+    private final BundleListener listener = this::bundleChanged;
     private final Set<String> unchosen = new HashSet<>();
 
     /** Changes nothing before {@link #open}. */
@@ -62,7 +65,7 @@ public final class StandbyBundles implements AutoCloseable {
         unchosen.removeAll(chosen);
         context.addBundleListener(listener);
         for (Bundle bundle : context.getBundles()) {
-            updateLevel(bundle);
+            update(bundle);
         }
     }
 
@@ -83,7 +86,7 @@ public final class StandbyBundles implements AutoCloseable {
     /** Whether a bundle would start if its component were chosen. */
     static boolean isOnStandby(Bundle bundle) {
         BundleStartLevel level = levelOfAlternative(bundle);
-        return level != null && level.isPersistentlyStarted() && level.getStartLevel() > LAST_LEVEL;
+        return level != null && level.getStartLevel() > LAST_LEVEL;
     }
 
     private void start(Bundle bundle) {
@@ -97,31 +100,44 @@ public final class StandbyBundles implements AutoCloseable {
         boolean starts = isOnStandby(bundle);
         context.addBundleListener(watch);
         try {
-            updateLevel(bundle);
+            update(bundle);
             if (starts) {
                 Waits.await(started, START_LIMIT, "the start of " + bundle.getSymbolicName());
             }
         } catch (ClusterException late) {
-            LoggerFactory.getLogger("org.pinion.config")
-                    .warn("{}; cluster:components shows the reason", late.getMessage());
+            LOG.warn("{}; cluster:components shows the reason", late.getMessage());
         } finally {
             context.removeBundleListener(watch);
         }
     }
 
-    /** Karaf restores the start levels of all features whenever it installs or uninstalls one. */
+    /** Karaf starts the bundles of all features at their own levels whenever it installs or uninstalls one. */
     private void bundleChanged(BundleEvent event) {
         if (event.getType() == BundleEvent.STARTED) {
-            updateLevel(event.getBundle());
+            update(event.getBundle());
         }
     }
 
-    /** The framework starts or stops the bundle later, on its own thread. */
-    private synchronized void updateLevel(Bundle bundle) {
+    /** A bundle whose standby ends is started later, on the framework's thread. */
+    private synchronized void update(Bundle bundle) {
         BundleStartLevel level = levelOfAlternative(bundle);
-        boolean standsBy = unchosen.contains(bundle.getSymbolicName());
-        if (level != null && standsBy != (level.getStartLevel() > LAST_LEVEL)) {
-            level.setStartLevel(level.getStartLevel() + (standsBy ? LAST_LEVEL : -LAST_LEVEL));
+        if (level == null) {
+            return;
+        }
+        boolean isChosen = !unchosen.contains(bundle.getSymbolicName());
+        try {
+            int now = level.getStartLevel();
+            if (isChosen && now > LAST_LEVEL) {
+                bundle.start();
+                level.setStartLevel(now - LAST_LEVEL);
+            } else if (!isChosen && now <= LAST_LEVEL && level.isPersistentlyStarted()) {
+                // Without the stop, a change of the level that Karaf has queued would try to start the bundle and log
+                // an error.
+                bundle.stop();
+                level.setStartLevel(now + LAST_LEVEL);
+            }
+        } catch (BundleException e) {
+            LOG.warn("cannot {} {}: {}", isChosen ? "start" : "stop", bundle.getSymbolicName(), e.getMessage());
         }
     }
 

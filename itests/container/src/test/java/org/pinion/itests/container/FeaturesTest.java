@@ -85,6 +85,7 @@ class FeaturesTest {
             assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).isEqualTo(before);
             assertThat(bundles(peer)).isEqualTo(bundles);
 
+            assertThat(peer.log()).doesNotContain("FrameworkEvent ERROR");
             aFeatureThatOthersNeedIsRefusedAsThePageShows(peer);
             aRemovalOutlastsKarafsCache(peer, proxy);
         }
