@@ -36,4 +36,10 @@ final class KuboException extends ClusterException {
     String kuboMessage() {
         return kuboMessage;
     }
+
+    /** Kubo reports every new pin as an error of {@code pin/ls}, and the message already names the command. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
 }
