@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,7 +52,12 @@ final class CompareBench {
     private final Optional<Others> others = Others.find("the reference's column");
     private final Optional<Path> kubo = Others.findKubo("the add beside Kubo; all rows use the embedded node");
     private final String node = kubo.isPresent() ? KUBO : EMBEDDED;
-    private final List<Side> sides = others.isPresent() ? List.of(Side.values()) : List.of(Side.OTHER, Side.THIS);
+    private final List<Side> sides =
+            ContentOptions.choice("compare.sides", List.of("reference", "other", "this")).stream()
+                    .map(name -> Side.valueOf(name.toUpperCase(Locale.ROOT)))
+                    .filter(side -> side != Side.REFERENCE || others.isPresent())
+                    .distinct()
+                    .toList();
     private final Map<Side, ContentCluster> clusters = new LinkedHashMap<>();
     private final Map<Side, CompareTurns> turns = new LinkedHashMap<>();
     private final AlternatingRounds rounds;

@@ -20,10 +20,10 @@ final class ContentOptions {
     private static final List<String> ALL_ROWS = List.of("large", "files", "download", "requests", "kubo", "shaped");
 
     /** The rows, separated by commas. */
-    static final List<String> ROWS = choice("rows", ALL_ROWS);
+    static final List<String> ROWS = choice("content.rows", ALL_ROWS);
 
     /** The implementations, separated by commas. */
-    static final List<String> SIDES = choice("sides", List.of("reference", "pinion"));
+    static final List<String> SIDES = choice("content.sides", List.of("reference", "pinion"));
 
     /** The size of the file in the rows {@code large} and {@code download}. */
     static final int MEGABYTES = Integer.getInteger("content.megabytes", 512);
@@ -44,7 +44,7 @@ final class ContentOptions {
     static final boolean LIMITS = Boolean.parseBoolean(System.getProperty("content.limits", "true"));
 
     /** More options for {@code ipfs-cluster-ctl add}, separated by commas, such as {@code --local}. */
-    static final List<String> ADD_OPTIONS = list("add", List.of());
+    static final List<String> ADD_OPTIONS = list("content.add", List.of());
 
     private ContentOptions() {}
 
@@ -54,14 +54,15 @@ final class ContentOptions {
     }
 
     private static List<String> list(String name, List<String> byDefault) {
-        String value = System.getProperty("content." + name, "");
+        String value = System.getProperty(name, "");
         return value.isEmpty() ? byDefault : List.of(value.split(",", -1));
     }
 
-    private static List<String> choice(String name, List<String> all) {
+    /** The words of a system property, which must be among {@code all}; all of them if it is not set. */
+    static List<String> choice(String name, List<String> all) {
         List<String> chosen = list(name, all);
         if (!all.containsAll(chosen)) {
-            throw new IllegalArgumentException("content." + name + " is " + chosen + "; choose among " + all);
+            throw new IllegalArgumentException(name + " is " + chosen + "; choose among " + all);
         }
         return chosen;
     }

@@ -13,8 +13,10 @@
  */
 package org.pinion.itests.bench;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -138,10 +140,9 @@ final class PinClient implements AutoCloseable {
     private static void answerAll(ServerSocket server) {
         try (Socket socket = server.accept()) {
             socket.setTcpNoDelay(true);
+            InputStream in = new BufferedInputStream(socket.getInputStream());
             int newlines = 0;
-            for (int b = socket.getInputStream().read();
-                    b >= 0;
-                    b = socket.getInputStream().read()) {
+            for (int b = in.read(); b >= 0; b = in.read()) {
                 newlines = b == '\n' ? newlines + 1 : b == '\r' ? newlines : 0;
                 if (newlines == 2) {
                     newlines = 0;
