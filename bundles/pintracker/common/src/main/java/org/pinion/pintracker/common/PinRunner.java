@@ -18,12 +18,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -52,13 +48,6 @@ final class PinRunner {
 
     /** An estimate of the pins that did not fit into memory and that the catch-up still has to queue. */
     private final AtomicInteger deferred = new AtomicInteger();
-
-    /** Bounded by the number of running pins. */
-    private final Queue<Completion> completions = new ConcurrentLinkedQueue<>();
-
-    private final AtomicBoolean recordingPlanned = new AtomicBoolean();
-
-    private record Completion(TrackerOperation operation, Pin pin) {}
 
     /**
      * The collaborators of the runner.
@@ -155,29 +144,17 @@ final class PinRunner {
         figures.begun();
     }
 
-    /** Notes a pin that the node has completed; returns whether the caller must schedule {@link #recordCompleted}. Any thread. */
-    boolean completed(TrackerOperation operation, Pin pin) {
-        completions.add(new Completion(operation, pin));
-        return !recordingPlanned.getAndSet(true);
-    }
-
-    /**
-     * Ends the operations of all completed pins with one write, and returns those pins.
-     *
-     * @param freeSlot called for each operation, also for one that an opposing operation has replaced
-     */
-    List<Pin> recordCompleted(Consumer<TrackerOperation> freeSlot) {
-        recordingPlanned.set(false);
+    /** Ends the operations of completed pins with one write, and returns the pins of those that were not replaced. */
+    List<Pin> recordCompleted(List<CompletedPins.Completion> completions) {
         List<TrackerOperation> ended = new ArrayList<>();
         List<Pin> pins = new ArrayList<>();
         Map<Cid, TrackRow> rows = new LinkedHashMap<>();
-        for (Completion next = completions.poll(); next != null; next = completions.poll()) {
-            freeSlot.accept(next.operation);
-            if (isCurrent(next.operation)) {
+        for (CompletedPins.Completion next : completions) {
+            if (isCurrent(next.operation())) {
                 figures.succeeded();
-                ended.add(next.operation);
-                pins.add(next.pin);
-                rows.put(next.operation.cid(), TrackRow.pinned(next.pin, clock.millis()));
+                ended.add(next.operation());
+                pins.add(next.pin());
+                rows.put(next.operation().cid(), TrackRow.pinned(next.pin(), clock.millis()));
             }
         }
         try {

@@ -75,6 +75,7 @@ final class TrackerEngine {
     private final OperationTable operations;
     private final PinScheduler pinning;
     private final PinRunner runner;
+    private final CompletedPins completed;
     private final Unpinner unpinning;
     private final RetryScheduler retries;
     private final Retention retention;
@@ -197,6 +198,8 @@ final class TrackerEngine {
                 this::pin,
                 intake::missed,
                 this::dispatch));
+        completed =
+                new CompletedPins(lane, operations::queuedPins, pinning::ended, this::pinsCompleted, this::dispatch);
     }
 
     /** All operations, for reading. */
@@ -473,15 +476,15 @@ final class TrackerEngine {
                     runner.recordFailure(operation, pin, failure);
                     dispatch();
                 });
-            } else if (runner.completed(operation, pin)) {
-                lane.executeAlways(this::pinsCompleted);
+            } else {
+                completed.offer(operation, pin);
             }
         });
     }
 
-    private void pinsCompleted() {
+    private void pinsCompleted(List<CompletedPins.Completion> batch) {
         try {
-            for (Pin pin : runner.recordCompleted(pinning::ended)) {
+            for (Pin pin : runner.recordCompleted(batch)) {
                 PinState pins = state.now();
                 Pin now = pins == null ? null : pins.get(pin.cid()).orElse(null);
                 if (now != null && now.maxDepth() != pin.maxDepth()) {
@@ -490,8 +493,6 @@ final class TrackerEngine {
             }
         } catch (ClusterException unreadable) {
             intake.missed();
-        } finally {
-            dispatch();
         }
     }
 

@@ -171,4 +171,23 @@ class LongQueueTest {
         assertThat(writes).containsExactly(8);
         assertThat(tracker.pinned()).isEqualTo(8);
     }
+
+    @Test
+    void behindALongQueueSlotsAreFreedAtOnceAndRowsFollowInABatchWithoutUndoingAnUnpin() {
+        for (int i = 0; i < 200; i++) {
+            world.state.add(everywhere(i));
+            tracker.track(everywhere(i));
+        }
+        world.executors.advance(Duration.ofMillis(500));
+
+        for (int i = 0; i < 30; i++) {
+            world.ipfs.pinning.get(cid(i)).complete(null);
+        }
+        assertThat(tracker.pinned()).isOne();
+        tracker.untrack(everywhere(5));
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
+
+        assertThat(tracker.pinned()).isEqualTo(29);
+        assertThat(world.ipfs.unpinning).containsOnlyKeys(cid(5));
+    }
 }
