@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
@@ -75,15 +76,14 @@ class FeaturesTest {
                             .path("reason")
                             .asText())
                     .isEqualTo("no bundle provides it; it belongs to the feature " + FEATURE);
-            assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).containsAllEntriesOf(before);
-            assertThat(bundles(peer)).isEqualTo(bundles);
+            awaitOthersUnchanged(peer, before, bundles);
             peer.ctl("pin", "add", "bafkqaaa").expectSuccess();
 
             shell(peer, "feature:install " + FEATURE);
             awaitProxy(peer, proxy, true);
             awaitInstalled(peer, features -> features.contains(FEATURE));
+            awaitOthersUnchanged(peer, before, bundles);
             assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).isEqualTo(before);
-            assertThat(bundles(peer)).isEqualTo(bundles);
 
             assertThat(peer.log()).doesNotContain("FrameworkEvent ERROR");
             aFeatureThatOthersNeedIsRefusedAsThePageShows(peer);
@@ -133,6 +133,31 @@ class FeaturesTest {
             }
         }
         assertThat(descriptions).isNotEmpty().doesNotHaveDuplicates();
+    }
+
+    /** A deployment starts the bundles on standby for a moment. A component that was restarted never gets its old time back. */
+    private static void awaitOthersUnchanged(TestPeer peer, Map<String, String> starts, List<String> bundles) {
+        Await.until(
+                "the other components and bundles are as before",
+                LIMIT,
+                () -> {
+                    Map<String, String> changed = new TreeMap<>(starts);
+                    changed.entrySet()
+                            .removeAll(ComponentRows.of(peer)
+                                    .startsExceptOf(BUNDLE)
+                                    .entrySet());
+                    if (!changed.isEmpty()) {
+                        return "changed: " + changed;
+                    }
+                    List<String> now = bundles(peer);
+                    return now.equals(bundles)
+                            ? ""
+                            : "changed: "
+                                    + now.stream()
+                                            .filter(line -> !bundles.contains(line))
+                                            .toList();
+                },
+                peer::log);
     }
 
     private static void proxyAt(ObjectNode json, int port) {
