@@ -490,7 +490,6 @@
   <feature name="pinion-client" description="The Java client of the REST API" version="${project.version}">
     <feature>pinion-contracts</feature>
     <feature>pinion-json</feature>
-    <feature>pinion-jetty-client</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.client/${project.version}</bundle>
   </feature>
   <feature name="pinion-cli-catalogue" description="The commands that ipfs-cluster-ctl and the shell share" version="${project.version}">

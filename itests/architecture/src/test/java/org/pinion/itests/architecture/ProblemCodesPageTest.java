@@ -36,7 +36,14 @@ class ProblemCodesPageTest {
     private static final Pattern CONSTANT = Pattern.compile("static final String \\w+ = \"([a-z0-9-]+)\"");
     private static final Pattern INLINE_CODE = Pattern.compile("`([^`]+)`");
     private static final Set<String> NOT_CODES = Set.of(
-            "expire-in", "meta-pin", "clusterdag-pin", "shard-pin", "bad-type", "records-capable", "p2p-circuit");
+            "expire-in",
+            "meta-pin",
+            "clusterdag-pin",
+            "shard-pin",
+            "bad-type",
+            "records-capable",
+            "p2p-circuit",
+            "denylist-copies");
 
     @Test
     void everyProblemCodeHasARowAndEveryRowACode() throws IOException {

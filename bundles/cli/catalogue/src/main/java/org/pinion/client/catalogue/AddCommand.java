@@ -43,7 +43,7 @@ final class AddCommand {
             options. Several paths are wrapped in one directory. In a peer's shell, files are read on the peer's \
             machine with the peer's permissions.
             With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
-            With --local, the blocks are sent only to the contacted peer, which is faster; the other peers fetch them \
+            With --local, the command waits only for the contacted peer, which is faster; the others fetch what they lack \
             when they pin.
             A replication factor of -1 means every peer, and 0 means the cluster's default.
             """;
@@ -73,7 +73,7 @@ final class AddCommand {
         options.addAll(AddFlags.scope());
         options.add(Option.flag("print the output at the end instead of streaming it", "no-stream"));
         options.add(Option.flag("show progress even if the output is not a terminal", "progress", "p"));
-        options.add(Option.flag("send blocks to the contacted peer only", "local"));
+        options.add(Option.flag("wait only for the contacted peer to store the blocks", "local"));
         options.addAll(PinFlags.description("comma-separated peers to allocate first"));
         options.addAll(PinFlags.replication());
         options.addAll(AddFlags.blocks());
