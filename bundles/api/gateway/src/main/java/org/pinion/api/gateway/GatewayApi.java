@@ -61,11 +61,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = GatewayApi.PID,
-        service = {HttpApi.class, SiteLinks.class},
+        service = HttpApi.class,
         configurationPid = GatewayApi.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
-public final class GatewayApi implements HttpApi, SiteLinks {
+public final class GatewayApi implements HttpApi {
     static final String PID = "org.pinion.api.gateway";
 
     private static final Logger LOG = LoggerFactory.getLogger(PID);
@@ -109,6 +109,7 @@ public final class GatewayApi implements HttpApi, SiteLinks {
         this.parts = new Parts(context);
         this.handler = new GatewayHandler(GatewayServices.of(node, parts), fetched, executors);
         fetched.setLimit(serving.cacheBytes());
+        parts.provide(SiteLinks.class, this::link);
     }
 
     /** Applies changed settings: the server reads them with the next request and reopens the listeners that differ. */
@@ -143,8 +144,7 @@ public final class GatewayApi implements HttpApi, SiteLinks {
         return access;
     }
 
-    @Override
-    public Optional<String> link(String name, String ipnsName) {
+    private Optional<String> link(String name, String ipnsName) {
         HttpSettings http = settings;
         return http.listen().stream()
                 .flatMap(address -> address.value("tcp").stream())
