@@ -206,7 +206,9 @@ class RepairTest extends RepairFixture {
 
     @Test
     void theMinorityMovesNothingEvenAfterARestart() {
-        startWithoutGrace(5);
+        // The grace period covers the moment in which only some of the pings have expired.
+        section.put("grace.period", "10s");
+        start(5);
         pins(5, 0, 2);
         cluster.run(MINUTE);
         long writes = cluster.peer(0).pinWrites;
