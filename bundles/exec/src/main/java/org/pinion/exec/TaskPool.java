@@ -30,7 +30,10 @@ import org.pinion.spi.exec.Workload;
 
 /**
  * The threads and the queue of a lane or of workers. A task goes to the thread that became idle last, so the others end even under a
- * steady load. The JDK's pool rotates through all of its threads, and can leave a task queued while a thread times out. Thread-safe.
+ * steady load. The JDK's pool rotates through all of its threads, and can leave a task queued while a thread times out.
+ *
+ * <p>Threads wake one at a time, and each wakes the next if tasks are left. A burst of short tasks therefore runs on the threads
+ * that are awake already, without a context switch for each, and no task waits behind one that blocks. Thread-safe.
  */
 final class TaskPool {
     /** Longer than the heartbeats of libp2p, which would otherwise start a thread every second. */
@@ -47,7 +50,7 @@ final class TaskPool {
     /** When a caller began to run a task; 0 if none does. */
     private volatile long hereSinceNanos;
 
-    /** Guards the three collections. The queue is empty while a worker is idle. */
+    /** Guards the three collections, {@link #busy} and {@link #waking}. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final List<Worker> workers = new ArrayList<>();
@@ -56,6 +59,12 @@ final class TaskPool {
     private volatile List<Worker> atShutdown = List.of();
     private volatile boolean shutdown;
     private boolean interrupting;
+
+    /** The workers that have taken a task. */
+    private int busy;
+
+    /** The worker that was signalled and has not looked at the queue yet. */
+    private @Nullable Worker waking;
 
     /** Starts no thread. {@code ended} is called once, when the pool is shut down and has run its last task. */
     TaskPool(String name, int maxThreads, int maxQueued, Consumer<TaskPool> ended) {
@@ -82,21 +91,30 @@ final class TaskPool {
             if (shutdown) {
                 throw closed();
             }
-            Worker worker = idle.poll();
-            if (worker != null) {
-                worker.handed = task;
-                worker.wakeUp.signal();
-            } else if (workers.size() < maxThreads) {
-                worker = new Worker(task);
-                worker.thread.start();
-                workers.add(worker);
-            } else if (queue.size() < capacity) {
-                queue.add(task);
-            } else {
+            if (backlog() >= capacity) {
                 throw full(maxThreads + " tasks run and " + maxQueued + " wait");
             }
+            if (workers.size() < maxThreads && workers.size() <= busy + queue.size()) {
+                Worker worker = new Worker();
+                worker.thread.start();
+                workers.add(worker);
+            }
+            queue.add(task);
+            wakeOne();
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** The tasks that have to wait until another has ended; negative while threads are free. */
+    private int backlog() {
+        return busy + queue.size() - maxThreads;
+    }
+
+    private void wakeOne() {
+        if (waking == null && !queue.isEmpty() && !idle.isEmpty()) {
+            waking = idle.pop();
+            waking.wakeUp.signal();
         }
     }
 
@@ -106,18 +124,11 @@ final class TaskPool {
         /** When its task began; 0 between tasks. */
         volatile long sinceNanos;
 
-        @Nullable
-        Runnable handed;
-
         private boolean wasLast;
-
-        Worker(Runnable first) {
-            handed = first;
-        }
 
         @Override
         public void run() {
-            for (Runnable task = take(); task != null; task = take()) {
+            for (Runnable task = take(false); task != null; task = take(true)) {
                 long began = System.nanoTime() | 1;
                 sinceNanos = began;
                 try {
@@ -134,18 +145,22 @@ final class TaskPool {
         }
 
         /** Returns the next task, or null once this worker has left the pool. */
-        private @Nullable Runnable take() {
+        private @Nullable Runnable take(boolean wasBusy) {
             lock.lock();
             try {
-                if (handed == null && queue.isEmpty()) {
-                    awaitTask();
+                if (wasBusy) {
+                    busy--;
                 }
-                Runnable task = handed == null ? queue.poll() : handed;
-                handed = null;
+                awaitTask();
+                Runnable task = queue.poll();
                 if (task == null) {
                     workers.remove(this);
                     wasLast = shutdown && workers.isEmpty();
-                } else if (interrupting) {
+                    return null;
+                }
+                busy++;
+                wakeOne();
+                if (interrupting) {
                     thread.interrupt();
                 } else {
                     // An interrupt that was meant for an earlier task must not reach this one.
@@ -158,17 +173,20 @@ final class TaskPool {
         }
 
         private void awaitTask() {
-            idle.push(this);
             long leftNanos = KEEP_ALIVE.toNanos();
-            try {
-                while (handed == null && !shutdown && leftNanos > 0) {
+            while (queue.isEmpty() && !shutdown && leftNanos > 0) {
+                idle.push(this);
+                try {
                     leftNanos = wakeUp.awaitNanos(leftNanos);
+                } catch (InterruptedException e) {
+                    thread.interrupt();
+                    leftNanos = 0;
                 }
-            } catch (InterruptedException e) {
-                thread.interrupt();
-            }
-            if (handed == null) {
-                idle.removeLastOccurrence(this);
+                if (equals(waking)) {
+                    waking = null;
+                } else {
+                    idle.removeLastOccurrence(this);
+                }
             }
         }
     }
@@ -231,10 +249,12 @@ final class TaskPool {
         lock.lock();
         try {
             interrupting = true;
-            List<Runnable> dropped = List.copyOf(queue);
-            queue.clear();
+            Deque<Runnable> dropped = new ArrayDeque<>();
+            while (backlog() > 0) {
+                dropped.addFirst(queue.removeLast());
+            }
             workers.forEach(worker -> worker.thread.interrupt());
-            return dropped;
+            return List.copyOf(dropped);
         } finally {
             lock.unlock();
         }
@@ -263,20 +283,19 @@ final class TaskPool {
         try {
             long here = hereSinceNanos;
             long now = System.nanoTime();
-            int running = here == 0 ? 0 : 1;
+            int running = (here == 0 ? 0 : 1) + Math.min(maxThreads, busy + queue.size());
             long oldestNanos = here == 0 ? 0 : now - here;
             for (Worker worker : workers) {
                 long since = worker.sinceNanos;
-                if (since != 0 || worker.handed != null) {
-                    running++;
-                    oldestNanos = Math.max(oldestNanos, since == 0 ? 0 : now - since);
+                if (since != 0) {
+                    oldestNanos = Math.max(oldestNanos, now - since);
                 }
             }
             return new Workload(
                     name,
                     maxThreads,
                     maxQueued,
-                    queue.size(),
+                    Math.max(0, backlog()),
                     running,
                     Duration.ofNanos(oldestNanos),
                     done.get(),

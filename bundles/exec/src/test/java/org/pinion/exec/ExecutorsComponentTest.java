@@ -86,6 +86,22 @@ class ExecutorsComponentTest {
     }
 
     @Test
+    void noTaskOfABurstWaitsBehindABlockedOneWhileThreadsSleep() {
+        try (Workers workers = executors.workers("test", 8, 8)) {
+            for (int burst = 0; burst < 200; burst++) {
+                CountDownLatch all = new CountDownLatch(8);
+                for (int i = 0; i < 8; i++) {
+                    workers.execute(() -> {
+                        all.countDown();
+                        await(all);
+                    });
+                }
+                await(all);
+            }
+        }
+    }
+
+    @Test
     void spareThreadsEndUnderALightLoadAndTheLastOneWithoutAny() throws InterruptedException {
         try (Workers workers = executors.workers("test", 16, 0)) {
             Set<Thread> used = ConcurrentHashMap.newKeySet();
