@@ -30,7 +30,7 @@ interface ComponentWatch {
      */
     Lease awaitActive(ActiveSection section, Duration limit);
 
-    /** Waits until the services of a section are unregistered; false if they are not within {@code limit}. */
+    /** Waits until the component of a removed section is deactivated; false if it is not within {@code limit}. */
     boolean awaitStopped(ActiveSection section, Duration limit);
 
     /** Starts to record how the components of these sections react to a change that is about to be published. */

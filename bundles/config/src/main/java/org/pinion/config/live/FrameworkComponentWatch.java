@@ -136,11 +136,17 @@ public final class FrameworkComponentWatch implements ComponentWatch {
     @Override
     public boolean awaitStopped(ActiveSection section, Duration limit) {
         String filter = filter(section);
-        return await(
+        if (!await(
                 filter,
                 limit,
                 ServiceEvent.UNREGISTERING,
-                () -> references(filter).isEmpty());
+                () -> references(filter).isEmpty())) {
+            return false;
+        }
+        // A component closes its ports and files after its services are unregistered.
+        try (Reactions reactions = record(List.of())) {
+            return reactions.awaitDelivery(limit);
+        }
     }
 
     @Override

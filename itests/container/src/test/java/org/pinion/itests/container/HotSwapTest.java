@@ -69,7 +69,9 @@ class HotSwapTest {
                 peer.shell("cluster:swap ipfsconnector ipfshttp");
                 peer.awaitState("ipfsconnector", "ipfshttp", "active");
                 assertThat(peer.peer().ctl("id").expectSuccess()).contains("IPFS: " + nodeId);
-                peer.shell("cluster:swap ipfsconnector embedded");
+                // The last swap needs the port that the one before it has just released.
+                peer.shell("cluster:swap ipfsconnector embedded; cluster:swap ipfsconnector ipfshttp;"
+                        + " cluster:swap ipfsconnector embedded");
                 peer.awaitState("ipfsconnector", "embedded", "active");
                 assertThat(peer.peer().ctl("id").expectSuccess()).doesNotContain(nodeId);
             });
