@@ -1,0 +1,56 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.datastore;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.spi.flow.Cursor;
+
+/** The disks on which a datastore keeps blocks. Thread-safe; may block on the disk. */
+@ProviderType
+public interface StoreDisks {
+    /** The disks that are configured or still have blocks. */
+    List<Disk> disks();
+
+    /** The keys in {@link Space#BLOCKS} that are only on failed disks or in missing files. Writing such a block again repairs it. */
+    Cursor<byte[]> unavailableBlocks();
+
+    /** A number that changes whenever a disk or a file has failed or returned. Never blocks. */
+    long faultRevision();
+
+    /** What a disk is used for. */
+    enum State {
+        /** It takes new blocks. */
+        ACTIVE,
+        /** Its blocks are being moved to the other disks. */
+        DRAINING,
+        /** It has no blocks and can be removed. */
+        DRAINED,
+        /** It is missing or cannot be read. */
+        FAILED
+    }
+
+    /**
+     * One disk.
+     *
+     * @param folder where the datastore keeps its files
+     * @param state what it is used for
+     * @param capacityBytes how much the datastore may use
+     * @param usedBytes how much it uses
+     * @param freeBytes how much more fits, within the capacity and the file system; 0 unless it is active
+     * @param failure why it has failed; otherwise empty
+     */
+    record Disk(Path folder, State state, long capacityBytes, long usedBytes, long freeBytes, String failure) {}
+}
