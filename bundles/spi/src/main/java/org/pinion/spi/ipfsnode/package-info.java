@@ -13,7 +13,7 @@
  */
 /** What an IPFS node inside this process offers beyond the connector. */
 @Export
-@Version("1.5.0")
+@Version("1.6.0")
 @NullMarked
 package org.pinion.spi.ipfsnode;
 
