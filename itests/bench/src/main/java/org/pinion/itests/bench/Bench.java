@@ -88,7 +88,7 @@ public final class Bench {
         this.folder = folder;
     }
 
-    /** Runs the named parts, all of them, or {@link CompareBench}, in a folder that is removed afterwards. {@code -Dname=value} sets a system property. */
+    /** Runs the named parts, all of them, {@link CompareBench} or {@link ScaleBench}, in a folder that is removed afterwards. {@code -Dname=value} sets a system property. */
     public static void main(String[] arguments) throws Exception {
         List<String> wanted = new ArrayList<>();
         for (String argument : arguments) {
@@ -105,6 +105,10 @@ public final class Bench {
             makeArchives(Program.distribution(), folder);
             if (wanted.indexOf("compare") == 0) {
                 CompareBench.run(folder, wanted.subList(1, wanted.size()));
+                return;
+            }
+            if (wanted.indexOf("scale") == 0) {
+                ScaleBench.run(folder, wanted.subList(1, wanted.size()));
                 return;
             }
             Bench bench = new Bench(folder);

@@ -30,8 +30,12 @@ final class Download {
     private Download() {}
 
     static String text(String url) throws IOException {
+        return new String(bytes(url), StandardCharsets.UTF_8);
+    }
+
+    static byte[] bytes(String url) throws IOException {
         try (InputStream body = open(url)) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+            return body.readAllBytes();
         }
     }
 

@@ -21,17 +21,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
-import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
-import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.unixfs.FileImporter;
@@ -39,7 +34,6 @@ import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
-import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
 
@@ -86,12 +80,8 @@ final class GcBench {
         peer.start().stop();
         PinnedFile garbage;
         PinnedFile single;
-        DatastoreFactory rocksdb =
-                ServiceLoader.load(DatastoreFactory.class).findFirst().orElseThrow();
-        try (OpenDatastore store = rocksdb.open(peer.folder().resolve("pinion/data"), Map.of())) {
-            InstantSource clock = InstantSource.system();
-            DamageRegistry damage = new DamageRegistry(store, clock, DamageRegistry.Listener.NONE);
-            Blockstore all = new Blockstore(store, new StorageLimit(Long.MAX_VALUE, clock), damage, () -> 0, cid -> {});
+        try (OpenDatastore store = StoppedPeer.openStore(peer)) {
+            Blockstore all = StoppedPeer.blocks(store);
             garbage = pinFile(all, blocks / 100);
             single = pinFile(all, REMOVED_BLOCKS);
             while (all.count() < blocks) {
@@ -145,9 +135,9 @@ final class GcBench {
     }
 
     private void measure(TestPeer peer, String what, Bench.Work work) throws IOException {
-        long before = writtenBytes(peer);
+        long before = ProcessUse.ioBytes(peer.pid(), "write_bytes");
         table.row(what, "s", Bench.seconds(work));
-        table.row("        written", "MB", (writtenBytes(peer) - before) / 1e6);
+        table.row("        written", "MB", (ProcessUse.ioBytes(peer.pid(), "write_bytes") - before) / 1e6);
     }
 
     private void collect(long expected) throws IOException, InterruptedException {
@@ -171,13 +161,5 @@ final class GcBench {
             throw new IllegalStateException(command + " gave " + response.statusCode() + ": " + response.body());
         }
         return response.body();
-    }
-
-    /** The bytes that the process has caused to be written to disks. */
-    private static long writtenBytes(TestPeer peer) throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + peer.pid() + "/io")).stream()
-                .filter(line -> line.startsWith("write_bytes:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-                .sum();
     }
 }

@@ -80,6 +80,21 @@ final class ProcessUse {
                 .orElseThrow(() -> new IOException("no " + field + " for process " + pid));
     }
 
+    /** A counter of {@code /proc/<pid>/io}. */
+    static long ioBytes(long pid, String field) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + pid + "/io")).stream()
+                .filter(line -> line.startsWith(field + ":"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+                .sum();
+    }
+
+    /** The number of entries in a folder of {@code /proc/<pid>}: {@code task} for threads, {@code fd} for open files. */
+    static int entries(long pid, String folder) throws IOException {
+        try (Stream<Path> entries = Files.list(Path.of("/proc/" + pid, folder))) {
+            return (int) entries.count();
+        }
+    }
+
     /** The live objects of a Java process, after a full garbage collection; {@code folder} is for the output of jcmd. */
     static double liveHeapMegabytes(long pid, Path folder) {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();

@@ -13,6 +13,7 @@
  */
 package org.pinion.itests.bench;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -23,6 +24,11 @@ import java.util.function.ObjIntConsumer;
 final class Upload {
     static final int MEGABYTE = 1 << 20;
     private static final String BOUNDARY = "pinion-bench";
+    static final String FORM_TYPE = "multipart/form-data; boundary=" + BOUNDARY;
+    private static final String PART =
+            "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n"
+                    + "Content-Type: application/octet-stream\r\n\r\n";
+    private static final String END = "--" + BOUNDARY + "--\r\n";
 
     private Upload() {}
 
@@ -40,31 +46,37 @@ final class Upload {
     static String send(int port, String target, int files, int megabytes, ObjIntConsumer<byte[]> content)
             throws IOException {
         byte[] piece = new byte[MEGABYTE];
-        String part = "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n"
-                + "Content-Type: application/octet-stream\r\n\r\n";
-        String end = "--" + BOUNDARY + "--\r\n";
-        long length = (long) files * (part.length() + (long) megabytes * MEGABYTE + 2) + end.length();
+        long length = (long) files * (PART.length() + (long) megabytes * MEGABYTE + 2) + END.length();
         try (Socket socket = new Socket("127.0.0.1", port)) {
             OutputStream out = socket.getOutputStream();
             write(
                     out,
                     "POST " + target + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: " + length
-                            + "\r\nContent-Type: multipart/form-data; boundary=" + BOUNDARY + "\r\n\r\n");
+                            + "\r\nContent-Type: " + FORM_TYPE + "\r\n\r\n");
             for (int file = 0; file < files; file++) {
-                write(out, part);
+                write(out, PART);
                 for (int i = 0; i < megabytes; i++) {
                     content.accept(piece, file * megabytes + i);
                     out.write(piece);
                 }
                 write(out, "\r\n");
             }
-            write(out, end);
+            write(out, END);
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!answer.startsWith("HTTP/1.1 200")) {
                 throw new IOException(target + ": " + answer);
             }
             return answer;
         }
+    }
+
+    /** A body of the type {@link #FORM_TYPE} with one file. */
+    static byte[] form(byte[] file) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        write(body, PART);
+        body.write(file);
+        write(body, "\r\n" + END);
+        return body.toByteArray();
     }
 
     private static void write(OutputStream out, String text) throws IOException {

@@ -1,0 +1,61 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.bench;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The system properties of {@link ScaleBench}. */
+final class ScaleOptions {
+    /** Keeps the loaded peers for later runs, which also continue an interrupted load. By default they are deleted. */
+    static final Optional<Path> FOLDER = Optional.ofNullable(System.getProperty("scale.folder"))
+            .map(Path::of)
+            .map(Path::toAbsolutePath);
+
+    /** The sizes of the pin set in the part {@code growth}. */
+    static final List<Integer> GROWTH_PINS = Stream.of(
+                    System.getProperty("scale.growth.pins", "100000,1000000").split(",", -1))
+            .map(Integer::valueOf)
+            .toList();
+
+    /** The interval of all periodic work while a round is measured. */
+    static final Duration ROUND = Duration.ofSeconds(Integer.getInteger("scale.round.seconds", 60));
+
+    /** A restart is watched for at least this long, because some jobs begin a minute after the start. */
+    static final Duration RESTART = Duration.ofSeconds(Integer.getInteger("scale.restart.seconds", 90));
+
+    /** After this time the run goes on with peers that are not quiet, and the table says so. */
+    static final Duration QUIET_LIMIT = Duration.ofSeconds(Integer.getInteger("scale.quiet.seconds", 600));
+
+    /** The pins of the part {@code large}; each has two blocks. */
+    static final int LARGE_PINS = Integer.getInteger("scale.large.pins", 10_000_000);
+
+    static final int CATALOGUE_TERABYTES = Integer.getInteger("scale.catalogue.terabytes", 100);
+
+    /** The number of starts whose median is compared with an empty peer's. */
+    static final int STARTS = Integer.getInteger("scale.starts", 3);
+
+    static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("scale.soak.minutes", 60));
+
+    /** The steps of {@link MixedLoad} in a second. */
+    static final int SOAK_RATE = Integer.getInteger("scale.soak.rate", 3);
+
+    /** The number of files that the soak keeps pinned. */
+    static final int SOAK_FILES = Integer.getInteger("scale.soak.files", 1000);
+
+    private ScaleOptions() {}
+}
