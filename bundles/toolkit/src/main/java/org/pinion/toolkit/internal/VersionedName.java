@@ -1,0 +1,38 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.toolkit.internal;
+
+import org.pinion.spi.Pin;
+import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
+
+/** Finds the published or followed name of which a pin is a version. */
+public final class VersionedName {
+    private VersionedName() {}
+
+    /** The name, or one of them if several names keep the pin; empty if it is no version. */
+    public static String of(Pin pin) {
+        if (!OwnerMarks.isMarked(pin)) {
+            return "";
+        }
+        for (OwnerId owner : OwnerMarks.of(pin).listed()) {
+            if (owner.kind().equals(OwnerMarks.UNLISTED_VERSIONS.kind())
+                    || owner.kind().equals("follow")) {
+                int end = owner.id().lastIndexOf('/');
+                return end < 0 ? pin.options().name() : owner.id().substring(0, end);
+            }
+        }
+        return "";
+    }
+}
