@@ -81,7 +81,7 @@ make_peers() {
     for i in 0 1 2; do
         p=$((port + 6 * i))
         # Nobody outside of this machine is asked.
-        CLUSTER_SECRET=$secret CLUSTER_EMBEDDED_ROUTING=none CLUSTER_PORTMAPPING=false "$service" --config "$dir/peer$i" init --ipfs embedded --consensus "$consensus" >"$dir/init.log" 2>&1 || {
+        CLUSTER_SECRET=$secret CLUSTER_EMBEDDED_ROUTING=none CLUSTER_EMBEDDED_STORAGEMAX=10GB CLUSTER_PORTMAPPING=false "$service" --config "$dir/peer$i" init --ipfs embedded --consensus "$consensus" >"$dir/init.log" 2>&1 || {
             cat "$dir/init.log" >&2
             exit 1
         }

@@ -49,6 +49,7 @@ import org.pinion.config.live.RunningConfig;
 import org.pinion.config.live.RunningFeatures;
 import org.pinion.config.live.RunningPolicy;
 import org.pinion.config.live.SectionPublisher;
+import org.pinion.config.live.ServiceFileDisks;
 import org.pinion.config.live.ServiceFileSecrets;
 import org.pinion.config.live.StandbyBundles;
 import org.pinion.config.load.ConfigRevision;
@@ -63,6 +64,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSecretStore;
 import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.ConfigReset;
+import org.pinion.spi.config.DiskConfig;
 import org.pinion.spi.config.FollowerTemplates;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.MemberTemplates;
@@ -156,6 +158,7 @@ public final class PeerConfiguration {
                 SynchronousConfigurationListener.class, new ConfigAdminListener(started, publisher, events), null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
+        registrations.add(context.registerService(DiskConfig.class, new ServiceFileDisks(started), null));
 
         registrations.add(
                 context.registerService(ClusterSecretStore.class, new ServiceFileSecrets(started, secrets), null));

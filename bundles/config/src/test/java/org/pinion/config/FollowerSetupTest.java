@@ -26,6 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.config.file.JsonTree;
+import org.pinion.config.file.ServiceFile;
+import org.pinion.config.follower.FollowerConfig;
+import org.pinion.config.load.LoadedConfig;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.ConfigFiles.Setting;
 
@@ -164,5 +168,20 @@ class FollowerSetupTest {
 
         assertThat(value(folder, NODE + "storage_max")).isEqualTo("100kB");
         assertThat(value(folder, NODE + "routing")).isEqualTo("none");
+    }
+
+    @Test
+    void aFetchedTemplateChoosesNeitherDisksNorAllOfTheSpace() throws IOException {
+        Path folder = follower("one", "kubo", "", 0);
+        ServiceFile.Raw template =
+                new ServiceFile.Raw(JsonTree.parseObject("""
+        {"consensus": {"crdt": {}}, "datastore": {"pebble": {"disks": ["/mnt/a"]}},
+         "ipfs_connector": {"embedded": {"storage_max": "auto"}}}
+        """), "https://cluster.example/service.json");
+
+        ServiceFile.Raw applied = FollowerConfig.applyOverrides(
+                template, folder, Map.of(), LoadedConfig.of(folder, Map.of()).schema());
+
+        assertThat(applied.json().toString()).contains("pebble={}", "embedded={}");
     }
 }

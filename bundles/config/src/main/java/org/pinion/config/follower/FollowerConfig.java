@@ -92,6 +92,9 @@ public final class FollowerConfig {
         if (template.isFetched(folder) && document.section("cluster") != null) {
             ServiceFile.FEATURE_KEYS.forEach(key -> document.set("cluster", key, null));
         }
+        if (template.isFetched(folder)) {
+            dropDiskSettings(document);
+        }
         Path local = folder.resolve(PeerPaths.FOLLOWER_OVERRIDES);
         if (Files.exists(local)) {
             ServiceFile.parse(local).forEach((type, value) -> {
@@ -114,6 +117,22 @@ public final class FollowerConfig {
         document.json().remove("source");
         fitStorageToShare(document, environment, schema);
         return new ServiceFile.Raw(document.json(), template.origin());
+    }
+
+    /** A template that was copied from a peer describes that peer's disks. */
+    private static void dropDiskSettings(ConfigDocument document) {
+        Map<?, ?> stores = document.section("datastore");
+        if (stores != null) {
+            for (Object name : List.copyOf(stores.keySet())) {
+                if (stores.get(name) instanceof Map) {
+                    document.set("datastore." + name, "disks", null);
+                }
+            }
+        }
+        Map<?, ?> node = document.section(EMBEDDED);
+        if (node != null && "auto".equals(node.get("storage_max"))) {
+            document.set(EMBEDDED, "storage_max", null);
+        }
     }
 
     private static void fitStorageToShare(ConfigDocument document, Map<String, String> environment, Schema schema) {

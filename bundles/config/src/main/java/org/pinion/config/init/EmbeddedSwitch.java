@@ -75,8 +75,10 @@ public final class EmbeddedSwitch implements NodeSwitch {
                 throw new IllegalArgumentException(
                         "the new configuration would be invalid: " + String.join("; ", faults));
             }
-            lines.add("The node refuses blocks beyond " + EMBEDDED + ".storage_max, which is "
-                    + node.getOrDefault("storage_max", "at its default") + ". Raise it if Kubo holds more.");
+            if (!"auto".equals(node.get("storage_max"))) {
+                lines.add("The node refuses blocks beyond " + EMBEDDED + ".storage_max, which is "
+                        + node.get("storage_max") + ". Raise it if Kubo holds more, or set it to auto.");
+            }
         } else if (document.section(EMBEDDED) == null) {
             throw new IllegalArgumentException(
                     file + " has no section " + KUBO + "; a configuration that comes from a URL must be changed there");

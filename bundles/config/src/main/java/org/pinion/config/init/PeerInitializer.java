@@ -209,8 +209,12 @@ public final class PeerInitializer {
             for (String path : List.of("listen_multiaddresses", "routing", "routing_bootstrap", "routing_endpoints")) {
                 local.set(EMBEDDED, path, node.get(path));
             }
+            // Others decide what a follower pins, so it never gets the whole disk unasked.
+            String limit = node.text("storage_max").equals("auto")
+                    ? defaults(EMBEDDED).text("storage_max")
+                    : node.text("storage_max");
             notes.add("The embedded IPFS node stores at most "
-                    + FollowerConfig.storageMax(share, schema).orElse(node.text("storage_max")) + "; set " + EMBEDDED
+                    + FollowerConfig.storageMax(share, schema).orElse(limit) + "; set " + EMBEDDED
                     + ".storage_max in " + folder.resolve(PeerPaths.FOLLOWER_OVERRIDES) + " to change that.");
         }
         if (!local.json().isEmpty()) {

@@ -336,9 +336,20 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
 
     @Override
     public synchronized Path save() throws IOException {
+        return save(running.document());
+    }
+
+    /** Writes one key. Other unsaved changes stay unsaved. */
+    synchronized void saveKey(String label, String key, Object value) throws IOException {
+        ConfigDocument stored = ConfigDocument.copyOf(file);
+        stored.set(label, key, value);
+        save(stored);
+    }
+
+    private Path save(ConfigDocument document) throws IOException {
         Path path = folder.resolve(ServiceFile.FILE);
         requireSavable(path);
-        String text = JsonTree.pretty(running.document().json(), 2);
+        String text = JsonTree.pretty(document.json(), 2);
         // Parsed again, because a default and the same number read from a file may differ in class.
         Map<String, @Nullable Object> written = JsonTree.parseObject(text);
         if (!written.equals(file)) {

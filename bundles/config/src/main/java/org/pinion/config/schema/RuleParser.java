@@ -52,8 +52,15 @@ final class RuleParser {
     /** The wording of {@code not_empty}. */
     static final String GIVEN = "given";
 
-    private static final Map<String, Format> FORMATS =
-            Map.of("byte_size", Format.BYTE_SIZE, "http_url", Format.HTTP_URL, "rpc_address", Format.RPC_ADDRESS);
+    private static final Map<String, Format> FORMATS = Map.of(
+            "byte_size",
+            Format.BYTE_SIZE,
+            "byte_size_or_auto",
+            Format.BYTE_SIZE_OR_AUTO,
+            "http_url",
+            Format.HTTP_URL,
+            "rpc_address",
+            Format.RPC_ADDRESS);
 
     private final Attributes rule;
     private final ValueType type;
@@ -63,6 +70,7 @@ final class RuleParser {
 
     private enum Format {
         BYTE_SIZE("bytes like 10GB or 512MiB"),
+        BYTE_SIZE_OR_AUTO("bytes like 10GB or 512MiB, or auto"),
         HTTP_URL("a URL like https://example.com"),
         RPC_ADDRESS("an address with /tcp, or /unix with a path");
 
@@ -76,6 +84,7 @@ final class RuleParser {
             try {
                 return switch (this) {
                     case BYTE_SIZE -> ByteSize.isOne(text);
+                    case BYTE_SIZE_OR_AUTO -> text.equals("auto") || ByteSize.isOne(text);
                     case HTTP_URL -> isHttp(new URI(text));
                     case RPC_ADDRESS -> RpcEndpoint.of(Multiaddr.parse(text)).port() > 0;
                 };

@@ -24,6 +24,7 @@ import org.pinion.config.schema.Section.Violations;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.datastore.DiskSetting;
 
 /**
  * The checks that a schema can name for rules across keys, or for rules that need more than the value. They are named rather
@@ -78,6 +79,7 @@ final class SectionChecks {
                 require(ValueType.TEXT);
                 yield (values, given, folder, out) -> FileChecks.writable(path(0), values, folder, out);
             }
+            case "disks" -> disks();
             case "key_pair" -> keyPair();
             case "cluster_secret" -> clusterSecret();
             case "replication_factors" -> replicationFactors();
@@ -174,6 +176,17 @@ final class SectionChecks {
             throw declaration.invalid("entries needs an object_map and the keys of its entries, none of them secret");
         }
         return new EntriesCheck(path(0), List.copyOf(keys.subList(1, keys.size())), message);
+    }
+
+    private Check disks() {
+        require(ValueType.TEXT_LIST);
+        return (values, given, folder, out) -> {
+            try {
+                DiskSetting.parseAll(values.texts(path(0)));
+            } catch (IllegalArgumentException e) {
+                out.add(path(0), "a list of FOLDER, FOLDER=CAPACITY or FOLDER=drain", String.valueOf(e.getMessage()));
+            }
+        };
     }
 
     private Check keyPair() {

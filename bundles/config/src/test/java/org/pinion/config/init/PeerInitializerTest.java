@@ -123,6 +123,7 @@ class PeerInitializerTest {
                 .contains("\"kuborpc\": {\n      \"listen_multiaddress\": \"/ip4/127.0.0.1/tcp/5001\"")
                 .contains("\"gateway\": {\n      \"http_listen_multiaddress\": \"/ip4/127.0.0.1/tcp/8080\"")
                 .contains("\"scope\": \"cluster\"")
+                .contains("\"storage_max\": \"auto\"")
                 .contains("\"rocksdb\": {}");
         assertThat(new PeerFiles().check(folder(dir), Map.of())).isEmpty();
     }

@@ -831,4 +831,21 @@ class RunningConfigTest {
                 .contains("not saved", "CLUSTER_FEATURES overrides", "-users,-console");
         assertThat(features.current().features()).doesNotContain("pinion-api-webui");
     }
+
+    @Test
+    void aChangeOfTheDisksIsSavedAloneAndOnlyIfTheDatastoreTakesIt() throws Exception {
+        // A Raft peer's file has no section for the datastore.
+        PeerDir peer = PeerDir.fresh(dir, "raft");
+        RunningConfig running = start(peer);
+        ServiceFileDisks disks = new ServiceFileDisks(running);
+        running.set("informer.tags.metric_ttl", "47s");
+
+        disks.change(items -> List.of("/mnt/a=4TB"));
+        assertThatThrownBy(() -> disks.change(items -> List.of("/mnt/b=much"))).hasMessageContaining("must be a size");
+        refusing.add("datastore.rocksdb");
+        assertThatThrownBy(() -> disks.change(items -> List.of("/mnt/b"))).hasMessageContaining("refused the change");
+
+        assertThat(peer.service()).content().contains("/mnt/a=4TB").doesNotContain("47s", "/mnt/b");
+        assertThat(running.reload()).containsExactly("informer.tags.metric_ttl: unsaved change kept");
+    }
 }

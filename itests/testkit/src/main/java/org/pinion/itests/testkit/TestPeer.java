@@ -102,9 +102,12 @@ public final class TestPeer implements AutoCloseable {
             ObjectNode api = (ObjectNode) json.get("api");
             ((ObjectNode) api.get("restapi")).put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + apiPort);
             api.remove(List.of("ipfsproxy", "pinsvcapi", "kuborpc", "gateway"));
-            ((ObjectNode) json.at("/ipfs_connector/embedded"))
-                    .putArray("listen_multiaddresses")
-                    .add("/ip4/127.0.0.1/tcp/" + ipfsPort);
+            ObjectNode node = (ObjectNode) json.at("/ipfs_connector/embedded");
+            node.putArray("listen_multiaddresses").add("/ip4/127.0.0.1/tcp/" + ipfsPort);
+            if (node.path("storage_max").asText().equals("auto")) {
+                // The free space of a shared disk would make allocations depend on other tests.
+                node.put("storage_max", "10GB");
+            }
             change.accept(json);
         });
         return this;

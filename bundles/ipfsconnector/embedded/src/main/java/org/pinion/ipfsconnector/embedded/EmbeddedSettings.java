@@ -73,12 +73,13 @@ record EmbeddedSettings(
     /** Reads the component's properties. */
     static EmbeddedSettings of(Map<String, Object> properties) {
         SectionValues section = SectionValues.of(properties);
+        String storageMax = section.text("storage_max");
         return new EmbeddedSettings(
                 section.addresses("listen_multiaddresses"),
                 section.addresses("announce_multiaddresses"),
                 section.addresses("bootstrap"),
                 section.addresses("peering"),
-                ByteSize.parse(section.text("storage_max")),
+                storageMax.equals("auto") ? Long.MAX_VALUE : ByteSize.parse(storageMax),
                 section.duration("connect_swarms_delay"),
                 section.duration("pin_timeout"),
                 new GcSettings(
