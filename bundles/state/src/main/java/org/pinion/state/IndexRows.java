@@ -21,9 +21,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.flow.Cursor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keys of the secondary indexes; their values are empty.
@@ -39,6 +44,7 @@ import org.pinion.spi.PinType;
  * At most 256 bytes of a name, key or value are there, and 00 in it is written as 00 ff.
  */
 final class IndexRows {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.state");
     private static final int MAX_TEXT_BYTES = 256;
     private static final int TIME_PREFIX_BYTES = 1 + Long.BYTES;
 
@@ -188,5 +194,24 @@ final class IndexRows {
         byte[] key = Arrays.copyOf(prefix, prefix.length + cid.length);
         System.arraycopy(cid, 0, key, prefix.length, cid.length);
         return key;
+    }
+
+    /** Reads a scan to its end and closes it, skipping corrupt rows. */
+    static <T> void forEachIntact(Cursor<T> rows, Consumer<T> action) {
+        try (rows) {
+            while (true) {
+                T row;
+                try {
+                    row = rows.next();
+                } catch (CorruptDataException e) {
+                    LOG.warn("corrupt rows are left out of an index: {}", e.getMessage());
+                    continue;
+                }
+                if (row == null) {
+                    return;
+                }
+                action.accept(row);
+            }
+        }
     }
 }

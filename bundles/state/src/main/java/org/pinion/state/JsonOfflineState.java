@@ -61,7 +61,7 @@ public final class JsonOfflineState implements OfflineState {
 
     @Override
     public long exportTo(Datastore store, OutputStream out) throws IOException {
-        StoredPins pins = StoredPins.open(store, codec);
+        StoredPins pins = StoredPins.openForExport(store, codec);
         try (Cursor<Row> rows = pins.rows(null)) {
             return new PinExport(pins, zone).write(rows, out);
         }

@@ -28,7 +28,9 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinFinder;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
@@ -42,8 +44,16 @@ import org.pinion.spi.state.SearchText;
  */
 @Component(
         name = "org.pinion.state",
-        service = {PinState.class, PinStateWriter.class, PinIndexes.class, PinFinder.class})
-public final class PinStateComponent implements PinState, PinStateWriter, PinIndexes, PinFinder, RemovedPins {
+        service = {
+            PinState.class,
+            PinStateWriter.class,
+            PinIndexes.class,
+            PinFinder.class,
+            PinChanges.class,
+            PinGroups.class
+        })
+public final class PinStateComponent
+        implements PinState, PinStateWriter, PinIndexes, PinFinder, RemovedPins, PinChanges, PinGroups {
     /** One scan serves a page of 1,000 pins and what its reader fetches ahead. */
     private static final int FIRST_SORTED_BATCH = 2048;
 
@@ -72,7 +82,7 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
         opened = null;
     }
 
-    private StoredPins pins() {
+    private StoredPins stored() {
         Datastore present = store.get();
         Opened last = opened;
         return last != null && last.store == present ? last.pins : open(present);
@@ -89,67 +99,87 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
 
     @Override
     public Optional<Pin> get(Cid cid) {
-        return pins().get(cid);
+        return stored().get(cid);
     }
 
     @Override
     public boolean contains(Cid cid) {
-        return pins().contains(cid);
+        return stored().contains(cid);
     }
 
     @Override
     public Cursor<Pin> list(@Nullable Cid after) {
-        return pins().list(after);
+        return stored().list(after);
     }
 
     @Override
     public long size() {
-        return pins().size();
+        return stored().size();
+    }
+
+    @Override
+    public Position end() {
+        return stored().end();
+    }
+
+    @Override
+    public Optional<Page> after(Position position, int limit) {
+        return stored().after(position, limit);
+    }
+
+    @Override
+    public Cursor<Group> groups(@Nullable Key after) {
+        return stored().groups(after);
+    }
+
+    @Override
+    public Cursor<Pin> pins(Key group, @Nullable Cid after) {
+        return stored().pins(group, after);
     }
 
     @Override
     public Cursor<Pin> expiredBefore(Instant when) {
-        return pins().expiredBefore(when);
+        return stored().expiredBefore(when);
     }
 
     @Override
     public Cursor<Pin> named(String name) {
-        return pins().named(name);
+        return stored().named(name);
     }
 
     @Override
     public Cursor<Pin> find(PinQuery query, @Nullable Cid after) {
-        return pins().find(query, after);
+        return stored().find(query, after);
     }
 
     @Override
     public Cursor<Pin> search(PinQuery query, SearchText text, PinOrder order, PinOrder.@Nullable Position after) {
-        return pins().search(new SortedPins.Request(query, text, order, FIRST_SORTED_BATCH), after, sizes::get);
+        return stored().search(new SortedPins.Request(query, text, order, FIRST_SORTED_BATCH), after, sizes::get);
     }
 
     @Override
     public Cursor<Cid> madeIn(long second) {
-        return pins().madeIn(second);
+        return stored().madeIn(second);
     }
 
     @Override
     public void put(WriteBatch batch, Pin pin) {
-        pins().put(batch, pin);
+        stored().put(batch, pin);
     }
 
     @Override
     public void put(WriteBatch batch, Pin pin, byte[] encoded) {
-        pins().put(batch, pin, encoded);
+        stored().put(batch, pin, encoded);
     }
 
     @Override
     public void remove(WriteBatch batch, Cid cid) {
-        pins().remove(batch, cid);
+        stored().remove(batch, cid);
     }
 
     @Override
     public void clear(WriteBatch batch) {
-        pins().clear(batch);
+        stored().clear(batch);
     }
 
     @Override
@@ -159,7 +189,7 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
 
     @Override
     public void written() {
-        pins().written();
+        stored().written();
     }
 
     @Override
@@ -169,31 +199,31 @@ public final class PinStateComponent implements PinState, PinStateWriter, PinInd
 
     @Override
     public void discarded() {
-        pins().discarded();
+        stored().discarded();
     }
 
     @Override
     public void recordRemovals(boolean on) {
-        pins().journal().recordRemovals(on);
+        stored().journal().recordRemovals(on);
     }
 
     @Override
     public boolean recordsRemovals() {
-        return pins().journal().recordsRemovals();
+        return stored().journal().recordsRemovals();
     }
 
     @Override
     public Optional<Pin> removedPin(Cid cid) {
-        return pins().journal().removedPin(cid);
+        return stored().journal().removedPin(cid);
     }
 
     @Override
     public Cursor<Cid> removedCids() {
-        return pins().journal().removedCids();
+        return stored().journal().removedCids();
     }
 
     @Override
     public void forgetRemoval(WriteBatch batch, Cid cid) {
-        pins().journal().forgetRemoval(batch, cid);
+        stored().journal().forgetRemoval(batch, cid);
     }
 }

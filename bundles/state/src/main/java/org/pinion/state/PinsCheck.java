@@ -56,6 +56,7 @@ public final class PinsCheck implements OfflineCheck {
         long unreadable = 0;
         long rows = 0;
         long missing = 0;
+        GroupsCheck groups = new GroupsCheck(store);
         try (Cursor<Row> all = store.scan(Space.PINS, START, null)) {
             for (Row row = all.next(); row != null; row = all.next()) {
                 pins++;
@@ -64,6 +65,7 @@ public final class PinsCheck implements OfflineCheck {
                     unreadable++;
                     continue;
                 }
+                groups.add(pin);
                 for (byte[] index : IndexRows.of(pin)) {
                     rows++;
                     missing += store.contains(Space.INDEX, index) ? 0 : 1;
@@ -83,7 +85,11 @@ public final class PinsCheck implements OfflineCheck {
         if (missing > 0 || left > 0) {
             found(findings, missing + " rows of indexes are missing, " + left + " belong to no pin", repair);
         }
-        if (repair && (counted != pins || missing > 0 || left > 0)) {
+        boolean groupsDiffer = groups.differs();
+        if (groupsDiffer) {
+            found(findings, "the index by holder does not match the pins", repair);
+        }
+        if (repair && (groupsDiffer || counted != pins || missing > 0 || left > 0)) {
             makeAgain(store, pins);
         }
         return findings;
@@ -105,8 +111,11 @@ public final class PinsCheck implements OfflineCheck {
     private static long count(Datastore store) {
         long count = 0;
         try (Cursor<Row> all = store.scan(Space.INDEX, START, null)) {
-            while (all.next() != null) {
-                count++;
+            for (Row row = all.next(); row != null; row = all.next()) {
+                byte kind = row.key().length == 0 ? 0 : row.key()[0];
+                if (kind != GroupRows.TOTALS && kind != GroupRows.MEMBERS && kind != ChangeLog.PREFIX) {
+                    count++;
+                }
             }
         }
         return count;

@@ -13,9 +13,9 @@
  */
 package org.pinion.state;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -37,8 +37,10 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinFinder;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
@@ -53,18 +55,19 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * PINS   cid bytes                 the pin's protobuf form
- * INDEX  see {@link IndexRows}
- * META   "state/size"              number of pins, 8 bytes big endian
+ * INDEX  see {@link IndexRows}, {@link GroupRows} and {@link ChangeLog}
+ * META   "state/size"              see {@link StateHead}
  *        "state/importing"         there only while an import replaces the pin set
  *        "state/indexes"           version of the indexes, 1 byte; another one: they are made again
  *        "state/holds/"            see {@link UnpinHolds}
  * </pre>
  */
-final class StoredPins implements PinState, PinStateWriter, PinIndexes {
+final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChanges, PinGroups {
     static final byte[] SIZE = ascii("state/size");
     static final byte[] IMPORTING = ascii("state/importing");
     static final byte[] INDEXES = ascii("state/indexes");
-    static final byte[] THIS_INDEXES = {2};
+    static final byte[] THIS_INDEXES = {3};
+    private static final byte[] INDEXES_WITHOUT_GROUPS = {2};
     private static final int PINS_PER_BATCH = 2000;
 
     /** Above every key of the spaces that the pin set and the consensus use: those start with ASCII or a CID. */
@@ -78,17 +81,21 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
     private final PinSearch search;
     private final RemovalJournal journal;
     private final Map<Cid, Optional<Pin>> staged = new HashMap<>();
-    private volatile long size;
-    private long stagedSize;
-    private byte @Nullable [] stagedSizeRow;
+    private final GroupWriter groups;
+    private volatile StateHead head;
+    private StateHead stagedHead;
+    private byte @Nullable [] stagedHeadRow;
     private boolean stagedClear;
     private boolean indexed;
 
-    private StoredPins(Datastore store, PinCodec codec, long size) {
+    private StoredPins(Datastore store, PinCodec codec) {
         this.store = store;
         this.codec = codec;
-        this.size = size;
-        this.stagedSize = size;
+        StateHead stored = StateHead.of(store.get(Space.META, SIZE));
+        // An earlier release leaves no trace in an empty pin set.
+        head = stored.size() == 0 ? stored.inNewEpoch() : stored;
+        stagedHead = head;
+        groups = new GroupWriter(store);
         indexed = Arrays.equals(store.get(Space.META, INDEXES), THIS_INDEXES);
         search = new PinSearch(store, this, PinSearch.MAX_SORTED);
         journal = new RemovalJournal(store, codec);
@@ -104,44 +111,80 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
      * @throws ClusterException {@code STORAGE} if an import was interrupted
      */
     static StoredPins open(Datastore store, PinCodec codec) {
+        StoredPins pins = openForExport(store, codec);
+        if (pins.size() > 0 && !pins.indexed) {
+            pins.makeIndexes();
+        }
+        return pins;
+    }
+
+    /** As {@link #open}, but it writes nothing, so the indexes may be missing. */
+    static StoredPins openForExport(Datastore store, PinCodec codec) {
         if (store.contains(Space.META, IMPORTING)) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
                     "an import of the state was interrupted and the pin set is not whole: run \"state import\" again,"
                             + " or \"state cleanup\" to start empty");
         }
-        StoredPins pins = openForImport(store, codec);
-        if (pins.size > 0 && !pins.indexed) {
-            pins.makeIndexes();
-        }
-        return pins;
+        return new StoredPins(store, codec);
     }
 
     static StoredPins openForImport(Datastore store, PinCodec codec) {
-        byte[] row = store.get(Space.META, SIZE);
-        return new StoredPins(
-                store, codec, row == null ? 0 : ByteBuffer.wrap(row).getLong());
+        return new StoredPins(store, codec);
     }
 
-    /** Makes the indexes of what is there: they are of an earlier version, or this store is new. */
+    /** Builds the indexes that are missing or of another version, and starts a new epoch. */
     private void makeIndexes() {
-        LOG.info("making the indexes of {} pins", size);
-        WriteBatch batch =
-                new WriteBatch(Purpose.RECORDS).delete(Space.META, INDEXES).deleteRange(Space.INDEX, NOTHING, END);
-        try (Cursor<Pin> all = list(null)) {
-            int count = 0;
-            for (Pin pin = all.next(); pin != null; pin = all.next()) {
-                for (byte[] row : IndexRows.of(pin)) {
-                    batch.put(Space.INDEX, row, NOTHING);
-                }
-                if (++count % PINS_PER_BATCH == 0) {
-                    store.write(batch, Durability.LATER);
-                    batch = new WriteBatch(Purpose.RECORDS);
-                }
+        LOG.info("making the indexes of {} pins", size());
+        boolean onlyGroups = Arrays.equals(store.get(Space.META, INDEXES), INDEXES_WITHOUT_GROUPS);
+        WriteBatch start = new WriteBatch(Purpose.RECORDS).delete(Space.META, INDEXES);
+        store.write(
+                onlyGroups
+                        ? start.deleteRange(
+                                Space.INDEX, new byte[] {GroupRows.TOTALS}, new byte[] {ChangeLog.PREFIX + 1})
+                        : start.deleteRange(Space.INDEX, NOTHING, END),
+                Durability.LATER);
+        List<Pin> pending = new ArrayList<>();
+        IndexRows.forEachIntact(list(null), pin -> {
+            pending.add(pin);
+            if (pending.size() == PINS_PER_BATCH) {
+                index(pending, onlyGroups);
+                pending.clear();
+            }
+        });
+        index(pending, onlyGroups);
+        WriteBatch end = new WriteBatch(Purpose.RECORDS);
+        stageHead(end, StateHead.withoutLog(size()));
+        store.write(end, Durability.SYNC);
+        written();
+    }
+
+    private void index(List<Pin> pins, boolean onlyGroups) {
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        for (Pin pin : pins) {
+            groups.change(batch, pin.cid(), null, pin);
+            if (!onlyGroups) {
+                IndexRows.of(pin).forEach(row -> batch.put(Space.INDEX, row, NOTHING));
             }
         }
-        store.write(batch.put(Space.META, INDEXES, THIS_INDEXES), Durability.SYNC);
-        indexed = true;
+        store.write(batch, Durability.LATER);
+        groups.written();
+    }
+
+    @Override
+    public Position end() {
+        StateHead now = head;
+        return new Position(now.epoch(), now.end());
+    }
+
+    @Override
+    public Optional<Page> after(Position position, int limit) {
+        return ChangeLog.read(store, head, position, limit);
+    }
+
+    @Override
+    public Cursor<Group> groups(@Nullable Key after) {
+        return GroupRows.groups(store, after);
     }
 
     @Override
@@ -173,7 +216,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
 
     @Override
     public long size() {
-        return size;
+        return head.size();
     }
 
     @Override
@@ -229,6 +272,13 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
                 .map(row -> IndexRows.cidOfTime(row.key()));
     }
 
+    @Override
+    public Cursor<Pin> pins(Key group, @Nullable Cid after) {
+        // A pin may have left the group since the scan began.
+        return pins(GroupRows.members(store, group, after), cid -> get(cid).orElse(null))
+                .filter(pin -> group.equals(GroupRows.groupOf(pin)));
+    }
+
     /** The pins that these rows stand for, without those that {@code read} answers with null. */
     static <R> Cursor<Pin> pins(Cursor<R> rows, Function<R, @Nullable Pin> read) {
         return new Cursor<>() {
@@ -273,16 +323,16 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
         batch.put(Space.PINS, key, encoded);
         rows.forEach(row -> batch.put(Space.INDEX, row, NOTHING));
         staged.put(pin.cid(), Optional.of(pin));
-        if (!before.present) {
-            count(batch, 1);
-        }
+        groups.change(batch, pin.cid(), before.pin, pin);
+        stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(before.present ? 0 : 1), key));
     }
 
-    /** As {@link #put(WriteBatch, Pin, byte[])} for a pin that is not there, neither staged nor written. */
+    /** As {@link #put(WriteBatch, Pin, byte[])} for a pin that is not there, neither staged nor written. It is not logged. */
     void putNew(WriteBatch batch, Pin pin, byte[] encoded) {
         batch.put(Space.PINS, pin.cid().bytes(), encoded);
         IndexRows.of(pin).forEach(row -> batch.put(Space.INDEX, row, NOTHING));
-        count(batch, 1);
+        groups.change(batch, pin.cid(), null, pin);
+        stageHead(batch, stagedHead.plusPins(1));
     }
 
     @Override
@@ -299,7 +349,8 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
             UnpinHolds.clear(batch, cid); // it belongs to an earlier removal
         }
         staged.put(cid, Optional.empty());
-        count(batch, -1);
+        groups.change(batch, cid, before.pin, null);
+        stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(-1), key));
     }
 
     @Override
@@ -309,7 +360,8 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
         // what is staged after this must not see the rows that are still in the store
         stagedClear = true;
         staged.clear();
-        count(batch, -stagedSize);
+        groups.cleared();
+        stageHead(batch, StateHead.withoutLog(0));
     }
 
     @Override
@@ -319,8 +371,9 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
 
     @Override
     public void written() {
-        indexed |= size != stagedSize;
-        size = stagedSize;
+        indexed |= stagedHeadRow != null;
+        head = stagedHead;
+        groups.written();
         reset();
     }
 
@@ -331,29 +384,30 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes {
 
     @Override
     public void discarded() {
+        groups.discarded();
         reset();
     }
 
     private void reset() {
-        stagedSize = size;
-        stagedSizeRow = null;
+        stagedHead = head;
+        stagedHeadRow = null;
         stagedClear = false;
         staged.clear();
     }
 
-    private void count(WriteBatch batch, long change) {
-        stagedSize += change;
-        byte[] row = stagedSizeRow;
+    private void stageHead(WriteBatch batch, StateHead next) {
+        stagedHead = next;
+        byte[] row = stagedHeadRow;
         if (row == null) {
             // one row for all changes of a batch: nobody reads it before the batch is written
-            row = new byte[Long.BYTES];
-            stagedSizeRow = row;
+            row = new byte[StateHead.BYTES];
+            stagedHeadRow = row;
             batch.put(Space.META, SIZE, row);
             if (!indexed) {
                 batch.put(Space.META, INDEXES, THIS_INDEXES);
             }
         }
-        ByteBuffer.wrap(row).putLong(stagedSize);
+        next.writeTo(row);
     }
 
     private static void removeRows(WriteBatch batch, @Nullable Pin old, List<byte[]> kept) {

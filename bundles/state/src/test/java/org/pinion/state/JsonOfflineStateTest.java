@@ -137,7 +137,7 @@ class JsonOfflineStateTest {
 
         assertThat(export()).contains("newer").doesNotContain("old");
         assertThat(StoredPins.open(store, new ProtobufPinCodec()).size()).isOne();
-        assertThat(store.rows(Space.INDEX)).hasSize(1);
+        assertThat(store.searchKeys()).hasSize(1);
         assertThat(store.rows(Space.ELEMENTS)).isEmpty();
         assertThat(store.rows(Space.DAG)).isEmpty();
         assertThat(store.rows(Space.META).keySet())

@@ -79,4 +79,11 @@ final class MemoryStore implements Datastore {
     public long approximateBytes(Space space) {
         return rows(space).size();
     }
+
+    /** The keys of the indexes that searches use. */
+    List<byte[]> searchKeys() {
+        return rows(Space.INDEX).keySet().stream()
+                .filter(key -> key[0] < GroupRows.TOTALS || key[0] > ChangeLog.PREFIX)
+                .toList();
+    }
 }

@@ -172,6 +172,7 @@ class PinSearchTest {
     @Test
     void indexesOfAnEarlierVersionAreMadeAgain() {
         TreeMap<byte[], byte[]> rows = store.rows(Space.INDEX);
+        rows.keySet().removeIf(key -> key[0] == ChangeLog.PREFIX);
         List<String> before = keys(rows);
         rows.clear();
         rows.put(new byte[] {'x'}, new byte[0]);
@@ -192,7 +193,7 @@ class PinSearchTest {
         store.write(batch, Durability.LATER);
         pins.written(batch);
 
-        assertThat(store.rows(Space.INDEX)).isEmpty();
+        assertThat(store.searchKeys()).isEmpty();
     }
 
     private static List<String> keys(TreeMap<byte[], byte[]> rows) {

@@ -53,7 +53,7 @@ class PinsCheckTest {
     @Test
     void indexesAndTheNumberOfPinsAreMadeAgain() {
         Map<String, String> before = rows();
-        byte[] name = store.rows(Space.INDEX).firstKey();
+        byte[] name = store.rows(Space.INDEX).lastKey();
         store.write(
                 new WriteBatch()
                         .delete(Space.INDEX, name)
@@ -106,6 +106,7 @@ class PinsCheckTest {
                             space + new String(key, StandardCharsets.ISO_8859_1),
                             new String(value, StandardCharsets.ISO_8859_1)));
         }
+        all.computeIfPresent("METAstate/size", (key, head) -> head.substring(0, Long.BYTES)); // without the epoch
         return all;
     }
 }

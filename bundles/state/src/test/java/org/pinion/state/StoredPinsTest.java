@@ -104,7 +104,7 @@ class StoredPinsTest {
         assertThat(cids(pins.expiredBefore(Instant.ofEpochSecond(500)))).containsExactly(early.cid());
         assertThat(cids(pins.named("a"))).isEmpty();
         assertThat(cids(pins.named("b"))).containsExactly(early.cid());
-        assertThat(store.rows(Space.INDEX)).hasSize(3);
+        assertThat(store.searchKeys()).hasSize(3);
     }
 
     @Test
@@ -139,7 +139,7 @@ class StoredPinsTest {
 
         assertThat(pins.size()).isOne();
         assertThat(cids(pins.named("three"))).hasSize(1);
-        assertThat(store.rows(Space.INDEX)).hasSize(1);
+        assertThat(store.searchKeys()).hasSize(1);
     }
 
     @Test
@@ -170,7 +170,7 @@ class StoredPinsTest {
 
         assertThat(pins.size()).isOne();
         assertThat(cids(pins.list(null))).hasSize(1);
-        assertThat(store.rows(Space.INDEX)).hasSize(1);
+        assertThat(store.searchKeys()).hasSize(1);
     }
 
     @Test
@@ -204,7 +204,7 @@ class StoredPinsTest {
         assertThat(pins.size()).as("seed %d", seed).isEqualTo(expected.size());
         assertThat(cids(pins.list(null))).hasSize(expected.size());
         long named = expected.values().stream().filter(name -> !name.isEmpty()).count();
-        assertThat(store.rows(Space.INDEX)).hasSize((int) named);
+        assertThat(store.searchKeys()).hasSize((int) named);
     }
 
     @Test

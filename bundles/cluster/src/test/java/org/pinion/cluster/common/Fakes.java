@@ -32,6 +32,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.ScannedPinIndexes;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
@@ -55,6 +56,8 @@ import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethod;
 import org.pinion.spi.rpc.StatusRows;
+import org.pinion.spi.state.PinChanges;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
@@ -82,6 +85,8 @@ public final class Fakes {
     public Fakes() {
         settings(settings(false, true));
         services.put(PinState.class, state);
+        services.put(PinChanges.class, state);
+        services.put(PinGroups.class, state);
         services.put(PinIndexes.class, state);
         services.put(Consensus.class, consensus);
         services.put(TrustPolicy.class, consensus);
@@ -207,9 +212,18 @@ public final class Fakes {
     }
 
     /** The pin set. */
-    public static final class State implements PinState, PinIndexes {
-        public final TreeMap<Cid, Pin> pins = new TreeMap<>();
+    public static final class State extends ScannedPinIndexes implements PinState, PinIndexes {
+        public final TreeMap<Cid, Pin> pins;
         public int listings;
+
+        public State() {
+            this(new TreeMap<>());
+        }
+
+        private State(TreeMap<Cid, Pin> pins) {
+            super(pins);
+            this.pins = pins;
+        }
 
         @Override
         public Optional<Pin> get(Cid cid) {

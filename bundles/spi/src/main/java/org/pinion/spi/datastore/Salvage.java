@@ -40,6 +40,7 @@ public final class Salvage {
     private static final byte[] OWN = "store/".getBytes(StandardCharsets.US_ASCII);
 
     private static final byte[] OWN_END = "store0".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] INDEX_VERSION = "state/indexes".getBytes(StandardCharsets.US_ASCII);
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Datastore source;
@@ -96,6 +97,8 @@ public final class Salvage {
         if (!keepsPinSet) {
             losses.add("the pin set is incomplete and was left out: " + WITHOUT_PIN_SET);
         }
+        // The next start rebuilds the indexes, which tells every component that its derived rows may be incomplete.
+        target.write(new WriteBatch().delete(Space.META, INDEX_VERSION), Durability.UNLOGGED);
         target.sync();
         return losses;
     }

@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
  */
 @ProviderType
 public interface PinChanges {
-    /** The position behind the latest change. It stays the same while the pin set does, also across restarts. */
+    /** The position behind the latest change. It stays the same while the pin set does, also across restarts unless the pin set is empty. */
     Position end();
 
     /**
@@ -49,5 +49,10 @@ public interface PinChanges {
      * @param cids oldest first and possibly repeated; empty at the end of the log
      * @param next the position behind them
      */
-    record Page(List<Cid> cids, Position next) {}
+    record Page(List<Cid> cids, Position next) {
+        /** Copies the list. */
+        public Page {
+            cids = List.copyOf(cids);
+        }
+    }
 }

@@ -75,6 +75,8 @@ import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.names.IpnsRouting;
 import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.state.PinChanges;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
 
 /**
@@ -151,7 +153,10 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         OpenDatastore store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
         opened.push(store);
         services.put(Datastore.class, store);
-        services.put(PinState.class, new TrackerFakes.State());
+        TrackerFakes.State state = new TrackerFakes.State();
+        services.put(PinState.class, state);
+        services.put(PinChanges.class, state);
+        services.put(PinGroups.class, state);
         references.addAll(List.of(services.context(), executors, new TestFolder(folder), new NoSecrets()));
         references.addAll(List.of(load(HostFactory.class), load(BlockExchanges.class), load(Routings.class)));
 

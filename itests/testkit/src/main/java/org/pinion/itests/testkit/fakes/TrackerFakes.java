@@ -126,12 +126,19 @@ public final class TrackerFakes {
     }
 
     /** The pin set in memory. */
-    public static final class State implements PinState {
+    public static final class State extends ScannedPinIndexes implements PinState {
         /** Empty. */
-        public State() {}
+        public State() {
+            this(new TreeMap<>());
+        }
+
+        private State(TreeMap<Cid, Pin> pins) {
+            super(pins);
+            this.pins = pins;
+        }
 
         /** What it holds. */
-        public final TreeMap<Cid, Pin> pins = new TreeMap<>();
+        public final TreeMap<Cid, Pin> pins;
 
         /** Adds or replaces one. */
         public void add(Pin pin) {

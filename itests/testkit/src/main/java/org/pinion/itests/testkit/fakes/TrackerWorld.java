@@ -23,6 +23,8 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.state.PinChanges;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
 
 /** Everything that a pin tracker works with. */
@@ -65,6 +67,8 @@ public final class TrackerWorld {
     public void serve(Datastore datastore) {
         services.put(ReplicaCheck.class, pin -> replicas.isReplicated(pin));
         services.put(PinState.class, state);
+        services.put(PinChanges.class, state);
+        services.put(PinGroups.class, state);
         services.put(Datastore.class, datastore);
         services.put(IpfsConnector.class, ipfs);
     }

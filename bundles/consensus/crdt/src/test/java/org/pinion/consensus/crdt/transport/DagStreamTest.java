@@ -99,9 +99,12 @@ class DagStreamTest {
     /** Everything that must be equal on both peers: nodes, set, heads, and the absence of wanted nodes. */
     private static Map<String, String> content(TestPeer peer) {
         Map<String, String> all = new TreeMap<>();
-        for (Space space : List.of(Space.DAG, Space.ELEMENTS, Space.PINS, Space.INDEX)) {
+        for (Space space : List.of(Space.DAG, Space.ELEMENTS, Space.PINS)) {
             rows(peer, space, new byte[0], null, all);
         }
+        // The change log, under 'l', depends on the order of arrival.
+        rows(peer, Space.INDEX, new byte[0], new byte[] {'l'}, all);
+        rows(peer, Space.INDEX, new byte[] {'m'}, null, all);
         rows(peer, Space.META, CrdtRows.HEADS, CrdtRows.endOf(CrdtRows.HEADS), all);
         rows(peer, Space.META, CrdtRows.WANTED, CrdtRows.endOf(CrdtRows.WANTED), all);
         return all;

@@ -1,0 +1,106 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.state;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.PinGroups.Group;
+import org.pinion.spi.state.PinGroups.Key;
+
+/**
+ * The rows behind {@link PinGroups}. Numbers are big endian.
+ *
+ * <pre>
+ * INDEX  'g' min(4) max(4) rules(8) { length(2) peer ID }    pins(8) digest(8)
+ * INDEX  'h' group(8) CID bytes                              empty; the group is the start of the SHA-256 of its 'g' key
+ * </pre>
+ */
+final class GroupRows {
+    static final byte TOTALS = 'g';
+    static final byte MEMBERS = 'h';
+
+    private GroupRows() {}
+
+    /** The group of a pin; null for a meta pin or none. */
+    static @Nullable Key groupOf(@Nullable Pin pin) {
+        return pin == null || pin.type() == PinType.META ? null : Key.of(pin);
+    }
+
+    static byte[] totalsKey(Key group) {
+        List<byte[]> holders = group.holders().stream().map(PeerId::bytes).toList();
+        int length =
+                holders.stream().mapToInt(id -> Character.BYTES + id.length).sum();
+        ByteBuffer key = ByteBuffer.allocate(1 + 2 * Integer.BYTES + Long.BYTES + length)
+                .put(TOTALS)
+                .putInt(group.replicationMin())
+                .putInt(group.replicationMax())
+                .putLong(group.rules());
+        holders.forEach(id -> key.putChar((char) id.length).put(id));
+        return key.array();
+    }
+
+    static long id(Key group) {
+        return ByteBuffer.wrap(Multihash.sha256(totalsKey(group)).digest()).getLong();
+    }
+
+    static byte[] membersPrefix(Key group) {
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put(MEMBERS)
+                .putLong(id(group))
+                .array();
+    }
+
+    static Cursor<Group> groups(Datastore store, @Nullable Key after) {
+        byte[] from = after == null ? new byte[] {TOTALS} : behind(totalsKey(after));
+        return store.scan(Space.INDEX, from, new byte[] {TOTALS + 1}).map(GroupRows::decode);
+    }
+
+    static Cursor<Cid> members(Datastore store, Key group, @Nullable Cid after) {
+        byte[] prefix = membersPrefix(group);
+        byte[] from = after == null ? prefix : behind(IndexRows.join(prefix, after.bytes()));
+        return store.scan(Space.INDEX, from, IndexRows.endOf(prefix))
+                .map(row -> IndexRows.cidBehind(prefix, row.key()));
+    }
+
+    private static byte[] behind(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    private static Group decode(Row row) {
+        ByteBuffer key = ByteBuffer.wrap(row.key()).position(1);
+        int min = key.getInt();
+        int max = key.getInt();
+        long rules = key.getLong();
+        List<PeerId> holders = new ArrayList<>();
+        while (key.hasRemaining()) {
+            byte[] id = new byte[key.getChar()];
+            key.get(id);
+            holders.add(PeerId.ofBytes(id));
+        }
+        ByteBuffer value = ByteBuffer.wrap(row.value());
+        return new Group(new Key(holders, min, max, rules), value.getLong(), value.getLong());
+    }
+}

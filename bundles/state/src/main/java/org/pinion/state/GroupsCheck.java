@@ -1,0 +1,66 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.state;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.state.PinGroups;
+
+/** Compares the {@link GroupRows} with the pins by checksums, so that its memory does not depend on the number of groups. */
+final class GroupsCheck {
+    private final Datastore store;
+    private long expected;
+
+    GroupsCheck(Datastore store) {
+        this.store = store;
+    }
+
+    void add(Pin pin) {
+        PinGroups.Key group = GroupRows.groupOf(pin);
+        if (group != null) {
+            expected += checksum(GroupRows.id(group), 1, PinGroups.hash(pin.cid()));
+        }
+    }
+
+    /** Whether the rows differ from the added pins. Indexes of another version do not count, because the next start builds them. */
+    boolean differs() {
+        if (!Arrays.equals(store.get(Space.META, StoredPins.INDEXES), StoredPins.THIS_INDEXES)) {
+            return false;
+        }
+        LongAdder totals = new LongAdder();
+        LongAdder members = new LongAdder();
+        try {
+            GroupRows.groups(store, null)
+                    .forEach(group -> totals.add(checksum(GroupRows.id(group.key()), group.pins(), group.digest())));
+            store.scan(Space.INDEX, new byte[] {GroupRows.MEMBERS}, new byte[] {GroupRows.MEMBERS + 1})
+                    .forEach(row -> {
+                        Cid cid = Cid.ofBytes(Arrays.copyOfRange(row.key(), 1 + Long.BYTES, row.key().length));
+                        members.add(checksum(ByteBuffer.wrap(row.key()).getLong(1), 1, PinGroups.hash(cid)));
+                    });
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            return true;
+        }
+        return totals.sum() != expected || members.sum() != expected;
+    }
+
+    private static long checksum(long group, long pins, long digest) {
+        return (group | 1) * (pins + digest);
+    }
+}
