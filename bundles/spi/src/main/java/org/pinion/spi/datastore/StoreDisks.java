@@ -27,8 +27,18 @@ public interface StoreDisks {
     /** The keys in {@link Space#BLOCKS} that are only on failed disks or in missing files. Writing such a block again repairs it. */
     Cursor<byte[]> unavailableBlocks();
 
-    /** A number that changes whenever a disk or a file has failed or returned. Never blocks. */
+    /** Whether a key is one of {@link #unavailableBlocks}. It reads one row, and none while nothing has failed. */
+    boolean isUnavailable(byte[] key);
+
+    /** A number that grows after a disk or a file has failed or returned; 0 until the first failure. Never blocks. */
     long faultRevision();
+
+    /**
+     * Gives up a disk that cannot be read, so that its folder can take a new one. Its blocks stay unavailable.
+     *
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} if the folder has no such disk
+     */
+    void forget(Path folder);
 
     /** What a disk is used for. */
     enum State {
@@ -38,7 +48,7 @@ public interface StoreDisks {
         DRAINING,
         /** It has no blocks and can be removed. */
         DRAINED,
-        /** It is missing or cannot be read. */
+        /** It is missing, or cannot be read or written. Blocks that can be read stay available. */
         FAILED
     }
 
@@ -48,7 +58,7 @@ public interface StoreDisks {
      * @param folder where the datastore keeps its files
      * @param state what it is used for
      * @param capacityBytes how much the datastore may use
-     * @param usedBytes how much it uses
+     * @param usedBytes how much it uses; for a failed disk, the size of the blocks that are still only there
      * @param freeBytes how much more fits, within the capacity and the file system; 0 unless it is active
      * @param failure why it has failed; otherwise empty
      */

@@ -69,7 +69,7 @@ class DamagedStoreTest {
                     .contains("CURRENT names MANIFEST-", "datastore: fine");
 
             Path away = Files.move(store.resolve("packs"), folder.resolve("away"));
-            assertRefusedUntouched(peer, store, "packs/1.pack");
+            assertRefusedUntouched(peer, store, "packs/000/1.seg");
             assertThat(peer.service("salvage").out()).contains("packs are missing");
 
             peer.start();

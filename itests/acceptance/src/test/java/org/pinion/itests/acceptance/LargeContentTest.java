@@ -20,15 +20,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Content that is large enough for packs, between the embedded nodes of two peers. */
+/** Content that is large enough for segments, between the embedded nodes of two peers. */
 @Extended
 class LargeContentTest {
     private static final int BYTES = 48 << 20;
@@ -65,7 +65,7 @@ class LargeContentTest {
             }
             fetching.start().ctl("pin", "rm", "--no-status", cid).expectSuccess();
             Await.until(
-                    "the packs are gone",
+                    "the segments are gone",
                     Duration.ofSeconds(60),
                     () -> {
                         fetching.ctl("ipfs", "gc", "--local").expectSuccess();
@@ -76,8 +76,8 @@ class LargeContentTest {
     }
 
     private static long packedBytes(TestPeer peer) throws IOException {
-        try (Stream<Path> packs = Files.list(peer.folder().resolve("pinion/data/rocksdb/packs"))) {
-            return packs.mapToLong(pack -> pack.toFile().length()).sum();
-        }
+        return DiskFaults.files(peer.folder().resolve("pinion/data/rocksdb/packs"), ".*seg").stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 }

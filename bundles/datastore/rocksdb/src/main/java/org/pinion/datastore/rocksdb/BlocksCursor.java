@@ -16,29 +16,30 @@ package org.pinion.datastore.rocksdb;
 import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.pinion.datastore.rocksdb.PackRows.Placed;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 
-/** The blocks in the engine and those in packs as one scan, in the order of their keys; no key is in both. */
+/** The blocks in the engine and those in files as one scan, in the order of their keys; no key is in both. */
 final class BlocksCursor implements Cursor<Row> {
     private final RocksStore store;
-    private final PackFiles files;
+    private final BlockFiles files;
     private final Cursor<Row> plain;
-    private final Cursor<Row> places;
+    private final Cursor<Placed> places;
     private @Nullable Row nextPlain;
-    private @Nullable Row nextPlace;
+    private @Nullable Placed nextPlace;
     private boolean plainEnded;
     private boolean placesEnded;
     private boolean closed;
 
     /** The caller sees to it that no block is written meanwhile. */
-    BlocksCursor(RocksStore store, PackFiles files, byte[] from, byte @Nullable [] to) {
+    BlocksCursor(RocksStore store, BlockFiles files, byte[] from, byte @Nullable [] to) {
         this.store = store;
         this.files = files;
         files.beginScan();
         plain = store.scan(Space.BLOCKS, from, to);
-        places = PackRows.places(store, from, to).map(row -> new Row(PackRows.keyOf(row), row.value()));
+        places = PackRows.places(store, from, to);
     }
 
     @Override
@@ -53,14 +54,14 @@ final class BlocksCursor implements Cursor<Row> {
             placesEnded = nextPlace == null;
         }
         Row row = nextPlain;
-        Row place = nextPlace;
+        Placed place = nextPlace;
         if (place == null || (row != null && Arrays.compareUnsigned(row.key(), place.key()) < 0)) {
             nextPlain = null;
             return row;
         }
         nextPlace = null;
         try {
-            return new Row(place.key(), files.read(Place.decode(place.value())));
+            return new Row(place.key(), files.read(place.place()));
         } catch (IOException e) {
             throw RocksFailures.reading(store.folder(), place.key(), e);
         }

@@ -34,7 +34,7 @@ final class DamagedLogs {
     private DamagedLogs() {}
 
     /** Makes a copy, and lets the store open without the lost writes. */
-    static Path preserve(Path folder) throws IOException {
+    static Path preserve(Path folder, Settings settings) throws IOException {
         Path copy = StoreFolder.unusedName(folder, PREFIX);
         StoreFolder.create(copy);
         for (Path file : StoreFolder.list(
@@ -49,7 +49,7 @@ final class DamagedLogs {
                 }
             }
         }
-        new PackFiles(folder.resolve("packs")).linkInto(copy);
+        PackFiles.preserve(folder, DiskIdentity.disksOf(folder, settings).values(), copy);
         StoreFolder.sync(copy);
         Files.deleteIfExists(folder.resolve(SyncMark.FILE));
         return copy;

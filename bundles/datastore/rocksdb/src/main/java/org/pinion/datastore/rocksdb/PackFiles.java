@@ -13,159 +13,166 @@
  */
 package org.pinion.datastore.rocksdb;
 
-import java.io.EOFException;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.pinion.spi.datastore.StoreFolder;
 
-/** The folder of packs, which is made with the first of them. Any thread. */
+/**
+ * The folder {@code packs} of one disk. Segments are in subfolders of a thousand, as {@code 012/12345.seg}; packs of format 3
+ * are in the folder itself. Both share it because operators may have mounted or linked it.
+ */
 final class PackFiles {
-    private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,17})\\.pack");
+    private static final Pattern PACK = Pattern.compile("([1-9]\\d{0,8})\\.pack");
+    private static final Pattern SEGMENT = Pattern.compile("([1-9]\\d{0,11})\\.seg");
+    private static final Pattern SUBFOLDER = Pattern.compile("(\\d{3,9})");
+    private static final int SEGMENTS_PER_SUBFOLDER = 1000;
 
     private final Path folder;
-    private final AtomicLong lastNumber = new AtomicLong();
-    private final AtomicLong bytes = new AtomicLong();
-    private int scans;
 
-    PackFiles(Path folder) throws IOException {
-        this.folder = folder;
-        sizes().forEach((pack, size) -> {
-            lastNumber.accumulateAndGet(pack, Math::max);
-            bytes.addAndGet(size);
-        });
+    /** Receives the numbers of files. */
+    @FunctionalInterface
+    interface Visitor {
+        /** Returns whether to go on. */
+        boolean visit(long number) throws IOException;
     }
 
-    Path path(long pack) {
-        return folder.resolve(pack + ".pack");
+    /** {@code disk} is the folder of the store or of a data disk. */
+    PackFiles(Path disk) {
+        folder = disk.resolve("packs");
     }
 
-    /** Of all packs together. */
-    long bytes() {
-        return bytes.get();
+    Path folder() {
+        return folder;
     }
 
-    /** Bytes of each pack, by its number. */
-    Map<Long, Long> sizes() throws IOException {
-        Map<Long, Long> sizes = new HashMap<>();
-        if (Files.notExists(folder)) {
-            return sizes;
+    Path pack(long number) {
+        return folder.resolve(number + ".pack");
+    }
+
+    Path segment(long number) {
+        return subfolderOf(number).resolve(number + ".seg");
+    }
+
+    private Path subfolderOf(long segment) {
+        String name = Long.toString(segment / SEGMENTS_PER_SUBFOLDER);
+        return folder.resolve("0".repeat(Math.max(0, 3 - name.length())) + name);
+    }
+
+    /** Creates an empty segment durably. It fails without {@link #folder}, as on a bare mount point. */
+    void createSegment(long number) throws IOException {
+        Path subfolder = subfolderOf(number);
+        if (!Files.isDirectory(subfolder)) {
+            Files.createDirectory(subfolder);
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-            for (Path file : files) {
-                Matcher name = NAME.matcher(file.getFileName().toString());
-                if (name.matches()) {
-                    sizes.put(Long.valueOf(name.group(1)), Files.size(file));
-                }
-            }
-        }
-        return sizes;
-    }
-
-    OpenPack create() throws IOException {
-        StoreFolder.create(folder);
-        long number = lastNumber.incrementAndGet();
-        return new OpenPack(number, path(number), bytes::addAndGet);
-    }
-
-    /** Puts on the disk which packs there are. */
-    void syncNames() throws IOException {
+        Files.createFile(segment(number));
+        StoreFolder.sync(subfolder);
+        // A killed process may have created the subfolder without this fsync.
         StoreFolder.sync(folder);
     }
 
-    /** The highest number that a pack has had. */
-    long lastNumber() {
-        return lastNumber.get();
+    /** Returns false if the visitor stopped. */
+    boolean visitPacks(Visitor visitor) throws IOException {
+        return visit(folder, PACK, visitor);
     }
 
-    /** Keeps new packs from taking the numbers of packs that are deleted or missing. */
-    void skipNumbersUpTo(long number) {
-        lastNumber.accumulateAndGet(number, Math::max);
+    /** Returns false if the visitor stopped. */
+    boolean visitSegments(Visitor visitor) throws IOException {
+        return visit(folder, SUBFOLDER, name -> visit(subfolderOf(name * SEGMENTS_PER_SUBFOLDER), SEGMENT, visitor));
+    }
+
+    private static boolean visit(Path folder, Pattern pattern, Visitor visitor) throws IOException {
+        if (Files.notExists(folder)) {
+            return true;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+            for (Path entry : entries) {
+                Matcher name = pattern.matcher(String.valueOf(entry.getFileName()));
+                if (name.matches() && !visitor.visit(Long.parseLong(name.group(1)))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("listing " + folder + " failed: " + e.getMessage(), e);
+        }
+    }
+
+    boolean hasPacks() throws IOException {
+        return !Files.notExists(folder) && !visitPacks(number -> false);
+    }
+
+    boolean isEmpty() throws IOException {
+        return Files.notExists(folder) || (!hasPacks() && visitSegments(number -> false));
+    }
+
+    /** Whether the folder exists on another file system than {@code other}. */
+    boolean isApartFrom(Path other) throws IOException {
+        return Files.exists(folder) && !fileSystemOf(folder).equals(fileSystemOf(other));
+    }
+
+    /** A value that is equal for paths on the same file system. */
+    static Object fileSystemOf(Path path) throws IOException {
+        return isUnix(path) ? Files.getAttribute(path, "unix:dev") : Files.getFileStore(path);
+    }
+
+    /** Whether a file may have another name, under which it must stay as it is. */
+    static boolean mayBeLinked(Path file) throws IOException {
+        return !isUnix(file) || (Files.exists(file) && (int) Files.getAttribute(file, "unix:nlink") > 1);
+    }
+
+    private static boolean isUnix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
     /**
-     * Keeps the present packs, whatever the store deletes later, as hard links in {@code packs} of another folder; or, if
-     * that is on another file system, in a subfolder of their own with the name of that folder.
+     * Keeps the present files of a store, whatever it deletes later, as hard links in its copy. Files on another disk get
+     * their links in a subfolder there that is named after the copy.
+     *
+     * @return those subfolders
      */
-    void linkInto(Path other) throws IOException {
-        Set<Long> packs = sizes().keySet();
-        if (packs.isEmpty()) {
-            return;
+    static List<Path> preserve(Path store, Collection<Path> dataDisks, Path copy) throws IOException {
+        List<Path> elsewhere = new ArrayList<>();
+        for (Path disk : Stream.concat(Stream.of(store), dataDisks.stream()).toList()) {
+            PackFiles files = new PackFiles(disk);
+            if (!Files.isWritable(files.folder) || files.isEmpty()) {
+                continue;
+            }
+            if (disk.equals(store) && !files.isApartFrom(copy)) {
+                files.linkInto(new PackFiles(copy).folder);
+            } else {
+                Path target = StoreFolder.unusedName(files.folder, copy.getFileName() + "-");
+                files.linkInto(target);
+                elsewhere.add(target);
+            }
         }
-        boolean sameDisk = Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
-        Path target = sameDisk ? other.resolve("packs") : StoreFolder.unusedName(folder, other.getFileName() + "-");
-        StoreFolder.create(target);
-        for (long pack : packs) {
-            Files.createLink(target.resolve(pack + ".pack"), path(pack));
-        }
-        StoreFolder.sync(target);
+        return elsewhere;
     }
 
-    /** The block at a place; fails if it is not what was written. */
-    byte[] read(Place place) throws IOException {
-        byte[] block = readUnchecked(place);
-        if (Place.checksumOf(block) != place.checksum()) {
-            throw damaged(place, "do not match their checksum");
-        }
-        return block;
-    }
-
-    byte[] readUnchecked(Place place) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path(place.pack()).toFile(), "r")) {
-            byte[] block = new byte[place.length()];
-            file.seek(place.offset());
-            file.readFully(block);
-            return block;
-        } catch (EOFException cut) {
-            throw damaged(place, "are past its end");
-        } catch (FileNotFoundException unopened) {
-            throw Files.notExists(path(place.pack())) ? damaged(place, "are gone with the file") : unopened;
+    private void linkInto(Path target) throws IOException {
+        Set<Path> folders = new HashSet<>();
+        visitPacks(number -> link(pack(number), target, folders));
+        visitSegments(number -> link(segment(number), target.resolve(folder.relativize(subfolderOf(number))), folders));
+        for (Path linked : folders) {
+            StoreFolder.sync(linked);
         }
     }
 
-    private DamagedPackException damaged(Place place, String how) {
-        return new DamagedPackException(
-                path(place.pack()) + " is damaged, " + place.length() + " bytes at " + place.offset() + " " + how);
-    }
-
-    /** A pack does not have the bytes that were written to it. */
-    static final class DamagedPackException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        DamagedPackException(String message) {
-            super(message);
+    private static boolean link(Path file, Path target, Set<Path> folders) throws IOException {
+        if (folders.add(target)) {
+            StoreFolder.create(target);
         }
-    }
-
-    /** No pack is removed until {@link #endScan}: a scan sees rows that are gone meanwhile. */
-    synchronized void beginScan() {
-        scans++;
-    }
-
-    synchronized void endScan() {
-        scans--;
-    }
-
-    /** Removes packs that no row on the disk names; false while a scan runs, which leaves them to the next compaction. */
-    synchronized boolean remove(Collection<Long> packs) throws IOException {
-        if (scans > 0) {
-            return false;
-        }
-        for (long pack : packs) {
-            long size = path(pack).toFile().length();
-            Files.deleteIfExists(path(pack));
-            bytes.addAndGet(-size);
-        }
+        Files.createLink(target.resolve(String.valueOf(file.getFileName())), file);
         return true;
     }
 }

@@ -16,9 +16,7 @@ package org.pinion.datastore.rocksdb;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.CorruptDataException;
@@ -29,22 +27,20 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * The rows of {@code META} that tell of packs.
+ * The rows of {@code META} that locate blocks, and those that format 3 has for its packs. See also {@link SegmentRows}.
  *
  * <pre>
  * store/place/     key of a block      its {@link Place}
- * store/unsynced/  number of a pack    nothing: rows name it, but it may not be on the disk
- * store/pack/      number of a pack    its length in bytes
- * store/lastpack                       the highest number that a pack has had
+ * store/unsynced/  number of a pack    nothing: rows name the pack, but it may not be durable
+ * store/pack/      number of a pack    its length in bytes; early releases do not write it
+ * store/lastpack                       the highest number that a pack has had; deleted when all are converted
  * </pre>
  */
 final class PackRows {
     private static final byte[] PLACES = ascii("store/place/");
     private static final byte[] PLACES_END = ascii("store/place0");
     private static final byte[] UNSYNCED = ascii("store/unsynced/");
-    private static final byte[] UNSYNCED_END = ascii("store/unsynced0");
     private static final byte[] LENGTHS = ascii("store/pack/");
-    private static final byte[] LENGTHS_END = ascii("store/pack0");
     private static final byte[] LAST_NUMBER = ascii("store/lastpack");
 
     private PackRows() {}
@@ -56,42 +52,64 @@ final class PackRows {
                 .array();
     }
 
-    /** The key of the block whose place a row has. */
-    static byte[] keyOf(Row place) {
-        return Arrays.copyOfRange(place.key(), PLACES.length, place.key().length);
-    }
-
-    static Cursor<Row> places(Datastore rows) {
-        return rows.scan(Space.META, PLACES, PLACES_END);
-    }
-
-    /** The next row that can be read, or null at the end. */
-    static @Nullable Row nextReadable(Cursor<Row> rows) {
-        while (true) {
-            try {
-                return rows.next();
-            } catch (CorruptDataException e) {
-                // The reader of a block gets this exception, too.
-            }
+    /**
+     * The place of a block; null if it has none.
+     *
+     * @throws CorruptDataException with the block's key
+     */
+    static @Nullable Place placeOf(Datastore rows, byte[] key) {
+        try {
+            byte[] place = rows.get(Space.META, place(key));
+            return place == null ? null : Place.decode(place);
+        } catch (CorruptDataException e) {
+            throw new CorruptDataException(String.valueOf(e.getMessage()), key, e);
         }
     }
 
-    /** Those of a range of blocks; {@code to} is not included, null = to the end. */
-    static Cursor<Row> places(Datastore rows, byte[] from, byte @Nullable [] to) {
-        return rows.scan(Space.META, place(from), to == null ? PLACES_END : place(to));
+    /** A block's key with its place. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Placed(byte[] key, Place place) {}
+
+    /** The places of a range of blocks; {@code to} is not included, and null means to the end. */
+    static Cursor<Placed> places(Datastore rows, byte[] from, byte @Nullable [] to) {
+        return rows.scan(Space.META, place(from), to == null ? PLACES_END : place(to))
+                .map(row -> new Placed(
+                        Arrays.copyOfRange(row.key(), PLACES.length, row.key().length), Place.decode(row.value())));
+    }
+
+    static Cursor<Placed> readablePlaces(Datastore rows) {
+        return readable(places(rows, new byte[0], null));
+    }
+
+    /** Skips the corrupt rows of a scan. Its result must not permit a deletion. */
+    static <T> Cursor<T> readable(Cursor<T> scan) {
+        return new Cursor<>() {
+            @Override
+            public @Nullable T next() {
+                while (true) {
+                    try {
+                        return scan.next();
+                    } catch (CorruptDataException e) {
+                        // The store has noted the corrupt table and reports it.
+                    }
+                }
+            }
+
+            @Override
+            public void close() {
+                scan.close();
+            }
+        };
     }
 
     static byte[] unsynced(long pack) {
-        return ByteBuffer.allocate(UNSYNCED.length + Long.BYTES)
-                .put(UNSYNCED)
-                .putLong(pack)
-                .array();
+        return numbered(UNSYNCED, pack);
     }
 
     static Set<Long> unsynced(Datastore rows) {
         Set<Long> packs = new HashSet<>();
-        try (Cursor<Row> all = rows.scan(Space.META, UNSYNCED, UNSYNCED_END)) {
-            for (Row row = nextReadable(all); row != null; row = nextReadable(all)) {
+        try (Cursor<Row> all = readable(rows.scan(Space.META, UNSYNCED, unsynced(Long.MAX_VALUE)))) {
+            for (Row row = all.next(); row != null; row = all.next()) {
                 packs.add(ByteBuffer.wrap(row.key()).getLong(UNSYNCED.length));
             }
         }
@@ -99,48 +117,48 @@ final class PackRows {
     }
 
     static byte[] length(long pack) {
-        return ByteBuffer.allocate(LENGTHS.length + Long.BYTES)
-                .put(LENGTHS)
-                .putLong(pack)
-                .array();
+        return numbered(LENGTHS, pack);
     }
 
     static void putLength(WriteBatch batch, long pack, long bytes) {
         batch.put(Space.META, length(pack), number(bytes));
     }
 
-    /** By the number of the pack. */
-    static Map<Long, Long> lengths(Datastore rows) {
-        Map<Long, Long> lengths = new HashMap<>();
-        try (Cursor<Row> all = rows.scan(Space.META, LENGTHS, LENGTHS_END)) {
-            for (Row row = nextReadable(all); row != null; row = nextReadable(all)) {
-                lengths.put(
-                        ByteBuffer.wrap(row.key()).getLong(LENGTHS.length),
-                        ByteBuffer.wrap(row.value()).getLong());
-            }
-        }
-        return lengths;
-    }
-
     static void putLastNumber(WriteBatch batch, long pack) {
         batch.put(Space.META, LAST_NUMBER, number(pack));
     }
 
-    /** 0 if none is recorded or its row is corrupt. */
+    /** Returns 0 if no number is recorded or its row is corrupt. */
     static long lastNumber(Datastore rows) {
+        return numberAt(rows, LAST_NUMBER, 0);
+    }
+
+    static void forgetPacks(WriteBatch batch) {
+        batch.deleteRange(Space.META, LENGTHS, length(Long.MAX_VALUE)).delete(Space.META, LAST_NUMBER);
+    }
+
+    /** The number in a row, or {@code otherwise} if the row is missing or corrupt. */
+    static long numberAt(Datastore rows, byte[] key, long otherwise) {
         try {
-            byte[] value = rows.get(Space.META, LAST_NUMBER);
-            return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+            byte[] value = rows.get(Space.META, key);
+            return value == null ? otherwise : ByteBuffer.wrap(value).getLong();
         } catch (CorruptDataException e) {
-            return 0;
+            return otherwise;
         }
     }
 
-    private static byte[] number(long value) {
+    static byte[] numbered(byte[] prefix, long number) {
+        return ByteBuffer.allocate(prefix.length + Long.BYTES)
+                .put(prefix)
+                .putLong(number)
+                .array();
+    }
+
+    static byte[] number(long value) {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
-    private static byte[] ascii(String text) {
+    static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -14,17 +14,17 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
+import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.StoreFolder;
@@ -36,57 +36,65 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store as others see it: RocksDB, and beside it files (packs) for the large blocks of large DAGs. The engine copies a value
- * four times and sums it up without the processor's instruction for that, all files on one thread; that was a third of the work
- * of a fetch, and its limit. A block is either a row of {@code BLOCKS} or has a place, see {@link PackRows}. Any thread.
+ * The store as others see it: RocksDB, and beside it segments with the bulk of the blocks, on one or several disks. RocksDB
+ * copies a value four times and computes its checksum in software on one thread, which would limit every large fetch. A block is
+ * either a row of {@code BLOCKS} or has a {@link Place}. Thread-safe.
  */
 final class PackingStore extends ForwardingDatastore implements OpenDatastore {
-    /** Of a store from its first pack on. */
-    static final int FORMAT = 3;
+    /** The format of a store from its first segment on. */
+    static final int FORMAT = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
-    /** On average in a batch. For smaller blocks the calls to the system cost more than the engine does. */
-    private static final int MIN_PACKED_BYTES = 16 << 10;
+    /** Without data disks, the size of RocksDB's blob files is looked at after this many new bytes. */
+    private static final long LOOK_AT_BLOBS_BYTES = 256L << 20;
 
     private final RocksStore rows;
-    private final PackFiles files;
-    private final PackWriter writer;
-    private final PackCompactor compactor;
-    /** Held while blocks change; who reads one, or writes other rows, does without. */
-    private final Lock changing = new ReentrantLock();
-
     private final FolderClaim claim;
+    private final SegmentCatalog catalog;
+    private final DiskSet disks;
+    private final BlockFiles files;
+    private final SegmentWriter writer;
+    private final BlockWrites writes;
+    /** Write-locked while blocks change from rows to places, which a reader could miss between its two lookups. */
+    private final StampedLock leavingRows = new StampedLock();
+
+    private volatile @Nullable StoreMaintenance maintenance;
+    private volatile @Nullable Scheduler scheduler;
     private volatile @Nullable String syncFailure;
     private boolean closed;
 
-    private PackingStore(RocksStore rows, FolderClaim claim, @Nullable PackCatalog catalog, Executor sealer)
-            throws IOException {
+    /** Runs the {@link StoreMaintenance}. Its methods never block. */
+    interface Scheduler {
+        /** Asks for a tick within some seconds. */
+        void soon();
+
+        /** Asks for steps at once. */
+        void now();
+    }
+
+    private PackingStore(RocksStore rows, FolderClaim claim, Settings settings, Executor flusher) throws IOException {
         super(rows);
         this.rows = rows;
         this.claim = claim;
-        files = new PackFiles(rows.folder().resolve("packs"));
-        writer = new PackWriter(rows, files, sealer);
-        compactor = new PackCompactor(rows, files, rows.freeSpace(), changing);
-        if (catalog != null) {
-            files.skipNumbersUpTo(catalog.lastNumber());
-            try {
-                rows.write(catalog.corrections(), Durability.SYNC);
-            } catch (ClusterException e) {
-                LOG.warn(
-                        "the list of packs is not updated, the next start reads their index again: {}", e.getMessage());
-            }
+        catalog = new SegmentCatalog(rows);
+        disks = new DiskSet(catalog, settings.disks());
+        files = new BlockFiles(catalog, disks);
+        writer = new SegmentWriter(files, flusher);
+        writes = new BlockWrites(files, writer, leavingRows);
+        CrashRecovery.run(files);
+        if (PackRows.lastNumber(rows) > 0 || disks.home().files().hasPacks()) {
+            files.usage().setPackBytes(1);
         }
-        writer.recover();
     }
 
     /**
      * Opens the store in {@code folder}, which is made when missing.
      *
-     * @param sealer waits for the disk while the writer goes on
+     * @param flusher fsyncs a segment while the writer goes on
      * @throws ClusterException {@code STORAGE} if it is in use or damaged, or a newer program wrote it
      */
-    static PackingStore open(Path folder, Settings settings, Executor sealer) {
-        return open(folder, settings, sealer, false);
+    static PackingStore open(Path folder, Settings settings, Executor flusher) {
+        return open(folder, settings, flusher, false);
     }
 
     /**
@@ -94,15 +102,15 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
      *
      * @param reportsProblems whether the caller reports {@link DamagedLogs}; only then a corrupt log is passed over
      */
-    static PackingStore open(Path folder, Settings settings, Executor sealer, boolean reportsProblems) {
+    static PackingStore open(Path folder, Settings settings, Executor flusher, boolean reportsProblems) {
         FolderClaim claim = null;
         RocksStore rows = null;
         try {
             StoreFolder.create(folder);
             claim = new FolderClaim(folder);
-            PackCatalog catalog = inspect(folder, settings, reportsProblems);
+            inspect(folder, settings, reportsProblems);
             rows = new RocksStore(folder, settings);
-            return new PackingStore(rows, claim, catalog, sealer);
+            return new PackingStore(rows, claim, settings, flusher);
         } catch (IOException | RocksDBException | RuntimeException e) {
             if (rows != null) {
                 rows.close();
@@ -114,7 +122,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         }
     }
 
-    private static @Nullable PackCatalog inspect(Path folder, Settings settings, boolean reportsProblems)
+    private static void inspect(Path folder, Settings settings, boolean reportsProblems)
             throws IOException, RocksDBException {
         if (StoreFolder.isHalfReplaced(folder)) {
             throw StoreFolder.refusal(folder, "its salvage was interrupted");
@@ -122,7 +130,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         StoreInspection inspection = new StoreInspection(folder, settings);
         List<StoreInspection.Fault> faults = inspection.faults();
         if (reportsProblems && faults.size() == 1 && faults.get(0).kind() == StoreInspection.Kind.LOG_CORRUPT) {
-            Path copy = DamagedLogs.preserve(folder);
+            Path copy = DamagedLogs.preserve(folder, settings);
             LOG.error(
                     "the datastore in {} is damaged: {}; it is kept as it was in {}",
                     folder,
@@ -132,14 +140,13 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
             throw StoreFolder.refusal(
                     folder, faults.stream().map(StoreInspection.Fault::text).collect(Collectors.joining("; ")));
         }
-        return inspection.catalog();
     }
 
     /** The failure that keeps the store from writing; null while it can. */
     @Nullable
     String writeFailure() {
-        String packs = syncFailure;
-        return packs != null ? packs : rows.writeFailure();
+        String segments = syncFailure;
+        return segments != null ? segments : rows.writeFailure();
     }
 
     /** Finds out whether the store can write, which {@link #writeFailure} then tells. */
@@ -147,7 +154,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         try {
             rows.probe();
             if (syncFailure != null) {
-                syncPacks();
+                syncSegments();
             }
         } catch (ClusterException e) {
             LOG.debug("the datastore cannot write: {}", e.getMessage());
@@ -158,49 +165,138 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         return rows;
     }
 
+    BlockFiles disks() {
+        return files;
+    }
+
+    /**
+     * Changes the disks while the store is in use.
+     *
+     * @throws ClusterException {@code BAD_REQUEST} if a new folder cannot be used; nothing has changed then
+     */
+    void configure(List<DiskSetting> settings) {
+        catalog.lock();
+        try {
+            disks.configure(settings);
+        } finally {
+            catalog.unlock();
+        }
+        schedule(true);
+    }
+
+    /** One line about the missing or truncated files that still cost blocks; null if none is known. */
+    @Nullable
+    String missingFiles() {
+        return files.describeDamage();
+    }
+
+    /** Why a drain, conversion or compaction does not get on; null if nothing has failed. */
+    @Nullable
+    String moveFailure() {
+        StoreMaintenance started = maintenance;
+        return started == null ? null : started.failure();
+    }
+
+    /** The bytes that are still in packs of format 3. */
+    long unconvertedBytes() {
+        return files.usage().packBytes();
+    }
+
+    /** Starts the background work, which the offline commands do without. */
+    void maintainWith(Scheduler background) {
+        scheduler = background;
+        if (disks.needsProbes()
+                || !catalog.disks().isEmpty()
+                || unconvertedBytes() > 0
+                || Files.exists(disks.home().files().folder())
+                || rows.blobBytes() >= RowMigration.MAX_BLOB_BYTES) {
+            background.now();
+        }
+    }
+
+    synchronized StoreMaintenance maintenance() {
+        StoreMaintenance started = maintenance;
+        if (started == null) {
+            if (closed) {
+                throw rows.gone();
+            }
+            started = new StoreMaintenance(files, writer, leavingRows);
+            maintenance = started;
+        }
+        return started;
+    }
+
+    private void schedule(boolean atOnce) {
+        Scheduler background = scheduler;
+        if (background != null && atOnce) {
+            background.now();
+        } else if (background != null) {
+            background.soon();
+        }
+    }
+
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
-        Place place = space == Space.BLOCKS ? placeOf(key) : null;
+        if (space != Space.BLOCKS) {
+            return rows.get(space, key);
+        }
+        while (true) {
+            long stamp = leavingRows.tryOptimisticRead();
+            byte[] block = readBlock(key);
+            if (block != null || noRowLeftSince(stamp)) {
+                return block;
+            }
+        }
+    }
+
+    /** Waits for a change that is under way, so that a repeated lookup does not spin. */
+    private boolean noRowLeftSince(long stamp) {
+        if (leavingRows.validate(stamp)) {
+            return true;
+        }
+        leavingRows.unlockRead(leavingRows.readLock());
+        return false;
+    }
+
+    private byte @Nullable [] readBlock(byte[] key) {
+        Place place = PackRows.placeOf(rows, key);
         while (place != null) {
             try {
                 return files.read(place);
             } catch (IOException e) {
-                // a compaction may have moved it
-                Place now = placeOf(key);
+                // The mover may have moved it.
+                Place now = PackRows.placeOf(rows, key);
                 if (place.equals(now)) {
+                    investigate(place);
                     throw RocksFailures.reading(rows.folder(), key, e);
                 }
                 place = now;
             }
         }
-        return rows.get(space, key);
+        return rows.get(Space.BLOCKS, key);
     }
 
-    private @Nullable Place placeOf(byte[] key) {
-        try {
-            byte[] place = rows.get(Space.META, PackRows.place(key));
-            return place == null ? null : Place.decode(place);
-        } catch (CorruptDataException e) {
-            throw new CorruptDataException(String.valueOf(e.getMessage()), key, e);
+    private void investigate(Place place) {
+        long before = files.faultRevision();
+        files.investigate(place);
+        if (files.faultRevision() != before) {
+            maintenance().checkAgain();
+            schedule(true);
         }
-    }
-
-    /** A corrupt row counts as present, so that a write replaces it. */
-    private boolean mayHave(Space space, byte[] key) {
-        try {
-            return rows.contains(space, key);
-        } catch (CorruptDataException e) {
-            return true;
-        }
-    }
-
-    private boolean mayHavePlace(byte[] key) {
-        return mayHave(Space.META, PackRows.place(key));
     }
 
     @Override
     public boolean contains(Space space, byte[] key) {
-        return (space == Space.BLOCKS && placeOf(key) != null) || rows.contains(space, key);
+        if (space != Space.BLOCKS) {
+            return rows.contains(space, key);
+        }
+        while (true) {
+            long stamp = leavingRows.tryOptimisticRead();
+            boolean found = PackRows.placeOf(rows, key) != null || rows.contains(space, key);
+            if (found || noRowLeftSince(stamp)) {
+                return found;
+            }
+        }
     }
 
     @Override
@@ -208,11 +304,11 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         if (space != Space.BLOCKS) {
             return rows.scan(space, from, to);
         }
-        enter();
+        catalog.lock();
         try {
             return new BlocksCursor(rows, files, from, to);
         } finally {
-            changing.unlock();
+            catalog.unlock();
         }
     }
 
@@ -222,18 +318,19 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
             rows.write(batch, durability);
             return;
         }
-        enter();
+        catalog.lock();
         try {
-            if (durability == Durability.UNLOGGED && isForPacks(batch)) {
-                rows.requireRoom(batch);
-                writer.append(batch);
-            } else {
-                writeRows(batch, durability);
+            if (writes.write(batch, durability)) {
+                maintenance().garbageGrew();
+                schedule(false);
             }
         } catch (IOException e) {
             throw RocksFailures.of("writing to", rows.folder(), e);
         } finally {
-            changing.unlock();
+            catalog.unlock();
+        }
+        if (files.usage().backlog() >= (disks.usesDataDisks() ? RowMigration.URGENT_BYTES : LOOK_AT_BLOBS_BYTES)) {
+            schedule(true);
         }
     }
 
@@ -246,82 +343,53 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         return false;
     }
 
-    /** Only new blocks: a pack that is dropped after a crash must not take an earlier value with it. */
-    private boolean isForPacks(WriteBatch batch) {
-        return batch.bytes() / batch.changes().size() >= MIN_PACKED_BYTES
-                && batch.changes().stream()
-                        .allMatch(change -> change.space() == Space.BLOCKS
-                                && change.value() != null
-                                && !mayHavePlace(change.key())
-                                && !mayHave(Space.BLOCKS, change.key()));
-    }
-
-    /** Blocks that the batch removes or writes anew lose their places with it. */
-    private void writeRows(WriteBatch batch, Durability durability) {
-        WriteBatch all = new WriteBatch(batch.purpose());
-        boolean removes = false;
-        for (Change change : batch.changes()) {
-            byte[] key = change.key();
-            byte[] value = change.value();
-            byte[] end = change.rangeEnd();
-            if (value != null) {
-                all.put(change.space(), key, value);
-            } else if (end != null) {
-                all.deleteRange(change.space(), key, end);
-            } else {
-                all.delete(change.space(), key);
-            }
-            if (change.space() == Space.BLOCKS && end != null) {
-                all.deleteRange(Space.META, PackRows.place(key), PackRows.place(end));
-            } else if (change.space() == Space.BLOCKS && mayHavePlace(key)) {
-                all.delete(Space.META, PackRows.place(key));
-                removes = true;
-            }
-            removes |= value == null;
-        }
-        // only the log keeps the order of changes in two spaces
-        rows.write(all, removes && durability == Durability.UNLOGGED ? Durability.LATER : durability);
-    }
-
     @Override
     public void sync() {
-        syncPacks();
+        syncSegments();
         rows.sync();
     }
 
     @Override
     public void sync(Duration patience) {
-        syncPacks();
+        syncSegments();
         rows.sync(patience);
     }
 
-    private void syncPacks() {
+    private void syncSegments() {
         if (writer.isSynced() && syncFailure == null) {
             return;
         }
-        enter();
+        catalog.lock();
         try {
-            writer.sync();
+            writer.flush();
             syncFailure = null;
+            writer.requireNoLoss();
         } catch (IOException e) {
             ClusterException told = RocksFailures.of("syncing", rows.folder(), e);
             syncFailure = told.getMessage();
             throw told;
         } finally {
-            changing.unlock();
+            catalog.unlock();
         }
     }
 
     @Override
     public long approximateBytes(Space space) {
-        return rows.approximateBytes(space) + (space == Space.BLOCKS ? files.bytes() : 0);
+        return rows.approximateBytes(space) + (space == Space.BLOCKS ? catalog.bytes() + unconvertedBytes() : 0);
+    }
+
+    @Override
+    public long availableBytes() {
+        // Content needs rows in the index, too.
+        return rows.availableBytes() == 0 ? 0 : files.usage().available();
     }
 
     @Override
     public void compact(Space space) {
         try {
             if (space == Space.BLOCKS) {
-                compactor.compact(writer);
+                maintenance().compact();
+                schedule(unconvertedBytes() > 0);
             }
         } catch (IOException e) {
             throw RocksFailures.of("compacting", rows.folder(), e);
@@ -330,33 +398,30 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         }
     }
 
-    /** Takes {@link #changing}; fails once the store is closed, when its files may be another's. */
-    private void enter() {
-        changing.lock();
-        if (closed) {
-            changing.unlock();
-            throw rows.gone();
-        }
-    }
-
     @Override
     public void close() {
-        compactor.cancel();
-        changing.lock();
-        if (closed) {
-            changing.unlock();
-            return;
-        }
-        try {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
             closed = true;
-            writer.sync();
+        }
+        StoreMaintenance started = maintenance;
+        if (started != null) {
+            started.close();
+        }
+        catalog.lock();
+        try {
+            writer.seal();
         } catch (IOException | ClusterException e) {
             LOG.warn(
-                    "syncing the packs in {} failed, blocks that no pin has yet are dropped: {}",
+                    "syncing the last segment of {} failed, blocks that no pin has yet are dropped: {}",
                     rows.folder(),
                     e.toString());
         } finally {
-            changing.unlock();
+            catalog.close();
+            disks.close();
+            catalog.unlock();
             rows.close();
             claim.close();
         }

@@ -17,15 +17,20 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Where a block is in the packs.
+ * Where a block is in a segment, or in a pack of format 3.
  *
- * @param pack number of the file
- * @param offset of its first byte there
- * @param length its bytes
- * @param checksum their CRC-32C
+ * @param file the number of a pack, or 2^48 plus the number of a segment
+ * @param offset the position of the block's first byte
+ * @param length the size of the block
+ * @param checksum the block's CRC-32C
  */
-record Place(long pack, long offset, int length, int checksum) {
+record Place(long file, long offset, int length, int checksum) {
+    private static final long SEGMENTS = 1L << 48;
     private static final int BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+
+    static Place inSegment(long segment, long offset, int length, int checksum) {
+        return new Place(SEGMENTS + segment, offset, length, checksum);
+    }
 
     static Place decode(byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
@@ -34,11 +39,28 @@ record Place(long pack, long offset, int length, int checksum) {
 
     byte[] encode() {
         return ByteBuffer.allocate(BYTES)
-                .putLong(pack)
+                .putLong(file)
                 .putLong(offset)
                 .putInt(length)
                 .putInt(checksum)
                 .array();
+    }
+
+    boolean isInPack() {
+        return file < SEGMENTS;
+    }
+
+    long segment() {
+        return file - SEGMENTS;
+    }
+
+    long end() {
+        return offset + length;
+    }
+
+    /** In a segment an empty block follows a byte of padding, so that no two blocks have the same end. */
+    int occupiedBytes() {
+        return Math.max(1, length);
     }
 
     static int checksumOf(byte[] block) {

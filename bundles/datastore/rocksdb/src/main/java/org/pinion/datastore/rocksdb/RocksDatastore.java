@@ -41,6 +41,7 @@ final class RocksDatastore extends ForwardingDatastore
         implements ScrubbableStore, ProblemSource, FigureSource, AutoCloseable {
     private final PackingStore store;
     private final Workers sealer;
+    private final StoreUpkeep upkeep;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
     private final LastingProblem damagedLog;
@@ -52,7 +53,7 @@ final class RocksDatastore extends ForwardingDatastore
         this(
                 data(folder, properties.get("folder")).resolve("rocksdb"),
                 Settings.of(properties),
-                executors.workers("datastore.rocksdb.packs", 1, 2 * PackWriter.MAX_SEALING),
+                executors.workers("datastore.rocksdb.packs", 1, 8),
                 executors);
     }
 
@@ -64,6 +65,7 @@ final class RocksDatastore extends ForwardingDatastore
         super(store);
         this.store = store;
         this.sealer = sealer;
+        upkeep = new StoreUpkeep(store, executors);
         fullDisk = new FullDisk(store.engine().freeSpace(), executors.clock());
         faults = new StoreFaults(executors);
         damagedLog = new LastingProblem(DamagedLogs.CODE, Duration.ZERO, executors);
@@ -141,6 +143,7 @@ final class RocksDatastore extends ForwardingDatastore
     @Override
     public void close() {
         store.close();
+        upkeep.close();
         sealer.close();
     }
 }

@@ -22,14 +22,14 @@ import org.pinion.spi.datastore.Salvageable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The cluster's view of what RocksDB and the packs throw. */
+/** The cluster's view of what RocksDB and the segments throw. */
 final class RocksFailures {
     private RocksFailures() {}
 
     /** A failure of {@code what} on the open store in {@code folder}. */
     static ClusterException of(String what, Path folder, Exception failure) {
         Status status = failure instanceof RocksDBException engine ? engine.getStatus() : null;
-        if (status != null && status.getSubCode() == Status.SubCode.NoSpace || mentions(failure, "No space left")) {
+        if (status != null && status.getSubCode() == Status.SubCode.NoSpace || isDiskFull(failure)) {
             return storage(
                     "disk full: nothing more can be written to " + folder + "; free some space and retry", failure);
         }
@@ -47,9 +47,18 @@ final class RocksFailures {
     /** Whether stored bytes are wrong or gone, as opposed to a failure that may pass, such as too many open files. */
     static boolean isCorruption(Exception failure) {
         Status status = failure instanceof RocksDBException engine ? engine.getStatus() : null;
-        return failure instanceof PackFiles.DamagedPackException
+        return failure instanceof BlockFiles.DamagedFileException
                 || (status != null && status.getCode() == Status.Code.Corruption)
                 || (status != null && mentions(failure, "No such file"));
+    }
+
+    static boolean isDiskFull(Exception failure) {
+        return mentions(failure, "No space left");
+    }
+
+    /** Whether the process has run out of file descriptors, which says nothing about the disk. */
+    static boolean isOutOfFiles(Exception failure) {
+        return mentions(failure, "Too many open files");
     }
 
     /** A failure to open the store in {@code folder}. */

@@ -26,14 +26,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.StoreInspection.Fault;
 import org.pinion.datastore.rocksdb.StoreInspection.Kind;
-import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Salvage;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.SyncMark;
 import org.rocksdb.RocksDBException;
 
-/** Makes a damaged store open again, by the smallest step that will do. Packs are never copied. */
+/** Makes a damaged store open again, by the smallest step that will do. Segments and packs are never copied. */
 final class RocksSalvage {
     private final Path folder;
     private final Settings settings;
@@ -73,13 +72,22 @@ final class RocksSalvage {
         if (!faults.isEmpty() || Files.exists(folder.resolve("CURRENT"))) {
             rebuildIfDamaged(faults);
         }
-        PackCatalog catalog = new StoreInspection(folder, settings).catalog();
-        if (catalog != null && !catalog.damaged().isEmpty()) {
+        if (Files.exists(folder.resolve("CURRENT"))) {
+            acceptMissingFiles();
+        }
+    }
+
+    private void acceptMissingFiles() throws RocksDBException {
+        MissingFiles missing;
+        try (RocksEngine engine = RocksEngine.openReadOnly(folder, settings, tuning -> tuning.database(0))) {
+            missing = new MissingFiles(new RocksReader(folder, engine), folder, true);
+        }
+        if (missing.count() > 0) {
             try (RocksStore rows = new RocksStore(folder, settings)) {
-                rows.write(catalog.corrections(), Durability.SYNC);
+                missing.accept(rows);
             }
-            report.add(catalog.damaged().size()
-                    + " packs are missing or truncated; their lost blocks now read as corrupt");
+            report.add(missing.count()
+                    + " segments or packs are missing or truncated; their lost blocks now read as corrupt");
         }
     }
 
@@ -112,7 +120,11 @@ final class RocksSalvage {
         if (engine == null) {
             report.add(
                     "no row can be read without the MANIFEST, so the store starts empty: " + Salvage.WITHOUT_PIN_SET);
-            keep(StoreFolder.replace(folder, target -> create(target).close()));
+            keep(StoreFolder.replace(folder, target -> {
+                try (RocksStore empty = create(target)) {
+                    CatalogRebuild.run(empty, DiskIdentity.disksOf(folder, settings));
+                }
+            }));
             return;
         }
         Path kept;
@@ -124,6 +136,7 @@ final class RocksSalvage {
             kept = StoreFolder.replace(folder, target -> {
                 try (RocksStore copy = create(target)) {
                     report.addAll(salvage.copyTo(copy));
+                    CatalogRebuild.run(copy, DiskIdentity.disksOf(folder, settings));
                 }
             });
         }
@@ -168,9 +181,12 @@ final class RocksSalvage {
         }
     }
 
-    /** The next garbage collection deletes packs whose index is lost, so the old store gets links to them. */
+    /** The next garbage collection deletes files whose index is lost, so the old store gets links to them. */
     private void keep(Path old) throws IOException {
-        new PackFiles(folder.resolve("packs")).linkInto(old);
+        List<Path> elsewhere = PackFiles.preserve(
+                folder, DiskIdentity.disksOf(folder, settings).values(), old);
         report.add("the damaged store is kept in " + old + "; delete it when all pins are pinned again");
+        elsewhere.forEach(links ->
+                report.add("its blocks on another disk are kept in " + links + "; delete that folder with it"));
     }
 }

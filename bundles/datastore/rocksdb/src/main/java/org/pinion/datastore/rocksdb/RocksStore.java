@@ -270,6 +270,16 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
         return measure(db -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
     }
 
+    /** The size of the blob files that hold blocks. */
+    long blobBytes() {
+        RocksEngine engine = acquire().engine;
+        try {
+            return measure(db -> db.getLongProperty(engine.family(Space.BLOCKS), "rocksdb.live-blob-file-size"));
+        } finally {
+            leave();
+        }
+    }
+
     /** 0 when the store is closed. */
     private long measure(RocksEngine.Measurement measurement) {
         use.readLock().lock();

@@ -69,7 +69,6 @@ final class StoreInspection {
     private final Settings settings;
     private final @Nullable Position mark;
     private final List<Fault> faults = new ArrayList<>();
-    private @Nullable PackCatalog catalog;
 
     /**
      * Inspects the store in a folder that the caller has claimed.
@@ -99,17 +98,11 @@ final class StoreInspection {
         return faults;
     }
 
-    /** Null if the store is new or the rows about its packs cannot be read. */
-    @Nullable
-    PackCatalog catalog() {
-        return catalog;
-    }
-
     /** Also true if the first opening was interrupted before it could store anything. */
     private boolean isNew() throws IOException {
         return StoreFolder.list(folder, DATA_FILES + "|" + LOG_FILES + "|" + SyncMark.FILE + "|OPTIONS-\\d+")
                         .isEmpty()
-                && new PackFiles(folder.resolve("packs")).sizes().isEmpty();
+                && new PackFiles(folder).isEmpty();
     }
 
     private void add(Kind kind, String text) {
@@ -183,19 +176,16 @@ final class StoreInspection {
         }
     }
 
-    private void inspectRows(Datastore rows) throws IOException {
+    private void inspectRows(Datastore rows) {
         try {
             StoreFormat.check(rows, folder, PackingStore.FORMAT);
         } catch (CorruptDataException e) {
             add(Kind.DATA_FILES, String.valueOf(e.getMessage()));
             return;
         }
-        catalog = new PackCatalog(rows, new PackFiles(folder.resolve("packs")).sizes());
-        List<String> packs = catalog.damaged().stream()
-                .map(pack -> "packs/" + pack + ".pack")
-                .toList();
-        if (!packs.isEmpty()) {
-            add(Kind.PACKS, "these files are missing or truncated: " + some(packs));
+        MissingFiles missing = new MissingFiles(rows, folder, false);
+        if (missing.count() > 0) {
+            add(Kind.PACKS, "these files are missing or truncated: " + some(missing.names()));
         }
     }
 

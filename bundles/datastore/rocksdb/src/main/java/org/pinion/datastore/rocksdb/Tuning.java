@@ -26,6 +26,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -55,6 +56,9 @@ final class Tuning implements AutoCloseable {
     /** A fiftieth of a memtable of rows of 150 bytes is more than 20 bits for each. */
     private static final double MEMTABLE_FILTER_SHARE = 0.02;
 
+    /** The part of the cache in which rows cannot displace indexes and filters. */
+    private static final double INDEX_SHARE = 0.8;
+
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Settings settings;
     private final Cache cache;
@@ -62,7 +66,7 @@ final class Tuning implements AutoCloseable {
 
     Tuning(Settings settings) {
         this.settings = settings;
-        cache = own(new LRUCache(settings.cacheBytes()));
+        cache = own(new LRUCache(settings.cacheBytes(), -1, false, INDEX_SHARE));
         filter = own(new BloomFilter(10, false));
     }
 
@@ -136,8 +140,13 @@ final class Tuning implements AutoCloseable {
                 .setBlockCache(cache)
                 .setFilterPolicy(filter)
                 .setFormatVersion(5)
-                // index and filters outside the cache: inside a small one they push out each other
-                .setCacheIndexAndFilterBlocks(false);
+                // An open table holds only the top level of its index and filter. Their partitions are in the
+                // cache, so memory does not grow with the rows.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(false)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinL0FilterAndIndexBlocksInCache(true);
         return own(new ColumnFamilyOptions())
                 .setWriteBufferSize(memtableBytes)
                 .setMaxWriteBufferNumber(2)

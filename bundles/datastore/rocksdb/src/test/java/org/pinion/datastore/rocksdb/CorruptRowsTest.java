@@ -76,7 +76,7 @@ class CorruptRowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({".*pack," + PACKED, ".*blob," + BLOB})
+    @CsvSource({".*seg," + PACKED, ".*blob," + BLOB})
     void eachCorruptBlockIsReportedByItsKeyAndHealedByAWrite(String name, int bytes) throws IOException {
         put(IntStream.range(0, 20), bytes);
         flip(name, bytes, 0, 7, 8, 19);
@@ -236,8 +236,8 @@ class CorruptRowsTest {
     @Test
     void packCompactionMovesOnPastCorruptBlocksWhichStayCorrupt() throws IOException {
         put(IntStream.range(0, 20), PACKED);
-        flip(".*pack", PACKED, 1);
-        DiskFaults.truncate(folder.resolve("packs/1.pack"), 19L * PACKED + 1);
+        flip(".*seg", PACKED, 1);
+        DiskFaults.truncate(folder.resolve("packs/000/1.seg"), 19L * PACKED + 1);
         store.write(new WriteBatch().deleteRange(Space.BLOCKS, key(3), key(19)), Durability.SYNC);
 
         store.compact(Space.BLOCKS);
@@ -245,7 +245,7 @@ class CorruptRowsTest {
         assertThat(ScanResult.of(store, Space.BLOCKS)).isEqualTo(new ScanResult(List.of(0, 2), List.of(1, 19), 0));
         store.write(new WriteBatch().delete(Space.BLOCKS, key(19)), Durability.SYNC);
         store.compact(Space.BLOCKS);
-        assertThat(DiskFaults.files(folder, ".*pack"))
+        assertThat(DiskFaults.files(folder, ".*seg"))
                 .singleElement()
                 .satisfies(pack -> assertThat(pack).hasSize(3L * PACKED));
     }

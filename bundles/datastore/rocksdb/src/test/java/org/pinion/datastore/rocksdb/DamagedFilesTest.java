@@ -20,7 +20,6 @@ import static org.pinion.itests.testkit.contract.ScanResult.key;
 import static org.pinion.itests.testkit.contract.ScanResult.value;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,9 +117,9 @@ class DamagedFilesTest {
         ".*blob, missing, .blob, false, 30",
         ".*blob, empty, .blob, true, 30",
         ".*blob, truncated, .blob, false, 30",
-        ".*pack, missing, 1.pack, false, 30",
-        ".*pack, empty, 1.pack, true, 30",
-        ".*pack, truncated, 1.pack, false, 30",
+        ".*seg, missing, 1.seg, false, 30",
+        ".*seg, empty, 1.seg, true, 30",
+        ".*seg, truncated, 1.seg, false, 30",
         ".*log, missing, log, true, 10",
         ".*log, empty, log, true, 10",
         ".*log, truncated, log, true, 20"
@@ -130,7 +129,7 @@ class DamagedFilesTest {
         write(killed);
         DiskFaults.damage(DiskFaults.largest(where, file), how);
         Map<String, String> data = DiskFaults.fingerprint(where);
-        data.keySet().removeIf(name -> !name.matches(".*(sst|blob|pack)"));
+        data.keySet().removeIf(name -> !name.matches(".*(sst|blob|seg)"));
 
         assertRefusedUntouched(named);
 
@@ -142,7 +141,7 @@ class DamagedFilesTest {
                             new ScanResult(IntStream.range(0, pinsLeft).boxed().toList(), List.of(), 0));
             if (!file.startsWith("MANIFEST")) {
                 assertThat(corruptOnGet(store, Space.BLOCKS, 10, PACKED))
-                        .hasSize(!file.endsWith("pack") ? 0 : how.equals("truncated") ? 5 : 10);
+                        .hasSize(!file.endsWith("seg") ? 0 : how.equals("truncated") ? 5 : 10);
             }
         }
         assertThat(salvage()).isEmpty();
@@ -188,27 +187,17 @@ class DamagedFilesTest {
         assertRefusedUntouched("CURRENT");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void packNumbersAreNotReusedSoLostPacksCanBePutBack(boolean ofEarlierRelease) throws IOException {
+    @Test
+    void segmentNumbersAreNotReusedSoLostSegmentsCanBePutBack() throws IOException {
         write(false);
-        if (ofEarlierRelease) {
-            try (PackingStore store = open()) {
-                store.write(
-                        new WriteBatch()
-                                .delete(Space.META, PackRows.length(1))
-                                .delete(Space.META, "store/lastpack".getBytes(StandardCharsets.US_ASCII)),
-                        Durability.SYNC);
-            }
-        }
         Path away = Files.move(where.resolve("packs"), folder.resolve("away"));
-        assertRefusedUntouched("packs/1.pack");
+        assertRefusedUntouched("packs/000/1.seg");
 
-        assertThat(salvage()).singleElement().asString().contains("1 packs are missing");
+        assertThat(salvage()).singleElement().asString().contains("1 segments or packs are missing");
         try (PackingStore store = open()) {
             store.write(new WriteBatch().put(Space.BLOCKS, key(10), value(10, PACKED)), Durability.UNLOGGED);
         }
-        Files.move(away.resolve("1.pack"), where.resolve("packs/1.pack"));
+        Files.move(away.resolve("000/1.seg"), where.resolve("packs/000/1.seg"));
 
         try (PackingStore store = open()) {
             assertThat(corruptOnGet(store, Space.BLOCKS, 11, PACKED)).isEmpty();
@@ -218,7 +207,7 @@ class DamagedFilesTest {
         try (PackingStore store = open()) {
             store.write(new WriteBatch().put(Space.BLOCKS, key(0), value(0, PACKED)), Durability.UNLOGGED);
         }
-        assertThat(DiskFaults.files(where, ".*pack")).containsExactly(where.resolve("packs/3.pack"));
+        assertThat(DiskFaults.files(where, ".*seg")).containsExactly(where.resolve("packs/000/3.seg"));
     }
 
     @ParameterizedTest

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -47,8 +47,8 @@ import org.pinion.spi.flow.Cursor;
 
 class PackingStoreTest {
     private static final int BLOCK = 256 << 10;
-    /** Blocks that fill a pack. */
-    private static final int PACK = 64;
+    /** Blocks that the mover takes in one step. */
+    private static final int STEP = 64;
 
     @TempDir
     Path folder;
@@ -60,9 +60,9 @@ class PackingStoreTest {
         store = open("store");
     }
 
-    /** With a sealer that never has time: nothing may depend on it. */
+    /** With a flusher that never has time: nothing may depend on it. */
     private PackingStore open(String name) {
-        return PackingStore.open(folder.resolve(name), Settings.DEFAULT, seal -> {});
+        return PackingStore.open(folder.resolve(name), Settings.DEFAULT, flush -> {});
     }
 
     @AfterEach
@@ -91,7 +91,9 @@ class PackingStoreTest {
     }
 
     private long packedBytes(String name) throws IOException {
-        return new PackFiles(folder.resolve(name).resolve("packs")).bytes();
+        return DiskFaults.files(folder.resolve(name), ".*seg").stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
     private static void assertHas(Cursor<Row> scan, IntStream numbers) {
@@ -133,6 +135,7 @@ class PackingStoreTest {
                 assertThat(rows.next()).isNull();
             }
         }
+        TestStore.assertIndexIsConsistent(store);
         assertThat(mostPacked).isGreaterThan(500_000);
     }
 
@@ -161,16 +164,16 @@ class PackingStoreTest {
     void aCrashKeepsWhatWasSyncedAndLeavesNoRowOrFileOfTheRest() throws IOException {
         put(0, 10);
         store.sync(Duration.ZERO);
-        put(10, 10 + 3 * PACK);
+        put(10, 10 + 3 * STEP);
         store.write(new WriteBatch().put(Space.PINS, key(1), key(1)), Durability.SYNC);
         RocksStoreTest.copy(folder.resolve("store"), folder.resolve("killed"));
-        // the rows are on the disk; of their packs one lost its bytes, and one its name
-        Files.write(folder.resolve("killed/packs/3.pack"), new byte[7]);
-        Files.delete(folder.resolve("killed/packs/4.pack"));
+        // The rows are durable, but only some of their bytes.
+        DiskFaults.truncate(folder.resolve("killed/packs/000/1.seg"), 12L * BLOCK + 7);
         store.close();
 
         store = open("killed");
         assertHas(all(store), IntStream.range(0, 10));
+        store.compact(Space.BLOCKS);
         assertThat(packedBytes("killed")).isEqualTo(10L * BLOCK);
 
         put(10, 20);
@@ -181,16 +184,15 @@ class PackingStoreTest {
 
     @Test
     void compactingGivesSpaceBackAndACrashRightAfterItLosesNothing() throws IOException {
-        put(0, 3 * PACK);
-        remove(IntStream.range(0, 3 * PACK).filter(i -> i < PACK || i % 8 != 0));
-        Files.write(folder.resolve("store/packs/77.pack"), block(0));
+        put(0, 3 * STEP);
+        remove(IntStream.range(0, 3 * STEP).filter(i -> i < STEP || i % 8 != 0));
 
         store.compact(Space.BLOCKS);
 
-        assertThat(packedBytes("store")).isEqualTo(2L * PACK / 8 * BLOCK);
+        assertThat(packedBytes("store")).isEqualTo(2L * STEP / 8 * BLOCK);
         RocksStoreTest.copy(folder.resolve("store"), folder.resolve("killed"));
         try (PackingStore recovered = open("killed")) {
-            assertHas(all(recovered), IntStream.range(PACK, 3 * PACK).filter(i -> i % 8 == 0));
+            assertHas(all(recovered), IntStream.range(STEP, 3 * STEP).filter(i -> i % 8 == 0));
             assertThat(recovered.approximateBytes(Space.BLOCKS)).isBetween(16L * BLOCK, 17L * BLOCK);
         }
     }
@@ -210,35 +212,25 @@ class PackingStoreTest {
 
     @Test
     void blocksAreReadRemovedAndWrittenWhileTheyMove() {
-        put(0, 4 * PACK);
-        remove(IntStream.range(0, 4 * PACK).filter(i -> i % 2 == 1));
+        put(0, 4 * STEP);
+        remove(IntStream.range(0, 4 * STEP).filter(i -> i % 2 == 1));
 
         CompletableFuture<Void> compacting = CompletableFuture.runAsync(() -> store.compact(Space.BLOCKS));
-        for (int i = 0; i < 4 * PACK; i += 4) {
+        for (int i = 0; i < 4 * STEP; i += 4) {
             assertThat(store.get(Space.BLOCKS, key(i))).isEqualTo(block(i));
             remove(IntStream.of(i + 2));
             put(i + 1, i + 2);
         }
         compacting.join();
 
-        assertHas(all(store), IntStream.range(0, 4 * PACK).filter(i -> i % 4 < 2));
-    }
-
-    @Test
-    void aTightDiskHasTheEmptiestPacksEmptiedThatItHasRoomFor() {
-        Map<Long, Long> sizes = Map.of(1L, 100L, 2L, 100L, 3L, 100L, 4L, 100L);
-        Map<Long, Long> used = Map.of(1L, 90L, 2L, 60L, 3L, 10L, 4L, 100L);
-
-        assertThat(PackCompactor.worthEmptying(sizes, used, 1000, 1100)).containsOnly(2L, 3L);
-        assertThat(PackCompactor.worthEmptying(sizes, used, 0, 1000)).containsOnly(1L, 2L, 3L);
-        assertThat(PackCompactor.worthEmptying(sizes, used, 0, 100)).containsOnly(3L);
+        assertHas(all(store), IntStream.range(0, 4 * STEP).filter(i -> i % 4 < 2));
     }
 
     @Test
     void damageIsToldWithItsFileAndSparesOtherBlocks() throws IOException {
         put(0, 3);
         store.sync();
-        Path pack = folder.resolve("store/packs/1.pack");
+        Path pack = folder.resolve("store/packs/000/1.seg");
         byte[] bytes = Arrays.copyOf(Files.readAllBytes(pack), 3 * BLOCK - 1);
         bytes[5]++;
         Files.write(pack, bytes);
@@ -251,7 +243,7 @@ class PackingStoreTest {
     }
 
     @Test
-    void deletingAndCompactingFreesADiskThatIsFullOfPacks(@TempDir Path place) {
+    void deletingAndCompactingFreesADiskThatIsFullOfSegments(@TempDir Path place) {
         Optional<SmallDisk> mounted = SmallDisk.mount(place, 100);
         assumeTrue(mounted.isPresent());
         try (SmallDisk disk = mounted.get()) {
@@ -281,13 +273,13 @@ class PackingStoreTest {
     }
 
     @Test
-    void earlierProgramsRefuseTheStoreOnlyFromItsFirstPackOn() {
+    void earlierProgramsRefuseTheStoreOnlyFromItsFirstSegmentOn() {
         store.write(new WriteBatch().put(Space.BLOCKS, key(0), block(0)), Durability.SYNC);
         StoreFormat.check(store, folder);
 
         put(1, 2);
 
-        assertThatThrownBy(() -> StoreFormat.check(store, folder)).hasMessageContaining("has format 3");
+        assertThatThrownBy(() -> StoreFormat.check(store, folder)).hasMessageContaining("has format 4");
     }
 
     @Test

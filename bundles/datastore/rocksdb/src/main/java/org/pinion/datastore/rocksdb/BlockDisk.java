@@ -1,0 +1,113 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.nio.file.Path;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.FreeSpace;
+
+/**
+ * The state of a data disk, or of the store's own folder, as of the last probe.
+ *
+ * @param capacity the configured limit in bytes; 0 for the whole file system
+ * @param fileSystem equal for disks that share their free space
+ * @param failure why the disk is not healthy; otherwise empty
+ */
+record BlockDisk(
+        long id,
+        Path folder,
+        Role role,
+        long capacity,
+        FreeSpace space,
+        Object fileSystem,
+        Health health,
+        String failure) {
+    /** The ID of the store's own folder. */
+    static final long HOME = 0;
+
+    private static final long MIN_SEGMENT_BYTES = 1L << 20;
+    private static final long MAX_SEGMENT_BYTES = 1L << 30;
+    private static final int MIN_SEGMENTS = 64;
+
+    /** What the settings say about a disk. */
+    enum Role {
+        STORING,
+        DRAINING,
+        /** The disk is drained, and then forgotten. */
+        UNLISTED
+    }
+
+    enum Health {
+        GOOD,
+        UNWRITABLE,
+        UNREADABLE
+    }
+
+    PackFiles files() {
+        return new PackFiles(folder);
+    }
+
+    boolean isHome() {
+        return id == HOME;
+    }
+
+    boolean isReadable() {
+        return health != Health.UNREADABLE;
+    }
+
+    boolean isWritable() {
+        return health == Health.GOOD;
+    }
+
+    boolean isLeaving() {
+        return role != Role.STORING;
+    }
+
+    boolean isActive() {
+        return isWritable() && !isLeaving();
+    }
+
+    BlockDisk with(Health next, String why) {
+        return new BlockDisk(id, folder, role, capacity, space, fileSystem, next, why);
+    }
+
+    /** The bytes of content that fit into the file system; 0 if it has just vanished. */
+    long available() {
+        try {
+            return space.available();
+        } catch (ClusterException vanished) {
+            return 0;
+        }
+    }
+
+    /** The bytes that a copy may take from the reserve if its original on this disk is then deleted. */
+    long roomForCopies() {
+        try {
+            return space.look().free() / 2;
+        } catch (ClusterException vanished) {
+            return 0;
+        }
+    }
+
+    /** The configured capacity, or else the size of the file system. */
+    long size() {
+        return capacity > 0 || !isReadable()
+                ? capacity
+                : space.folder().toFile().getTotalSpace();
+    }
+
+    long segmentBytes() {
+        return Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, size() / MIN_SEGMENTS));
+    }
+}

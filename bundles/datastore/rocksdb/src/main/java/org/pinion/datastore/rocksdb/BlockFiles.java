@@ -1,0 +1,373 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.EOFException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.pinion.datastore.rocksdb.SegmentRows.Member;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.StoreDisks;
+import org.pinion.spi.flow.Cursor;
+
+/** Reads blocks from segments and packs, and knows which of those files are missing or truncated. Thread-safe. */
+final class BlockFiles implements StoreDisks {
+    private final SegmentCatalog catalog;
+    private final DiskSet disks;
+    private final DiskUsage usage;
+    /** How many bytes are usable of each segment that lacks blocks. */
+    private final NavigableMap<Long, Long> damagedSegments = new ConcurrentSkipListMap<>();
+    /** Guarded by itself. */
+    private final BitSet damagedPacks = new BitSet();
+
+    private final AtomicLong faults = new AtomicLong();
+    private final AtomicInteger scans = new AtomicInteger();
+
+    /** A file does not return the bytes that were written to it. */
+    static final class DamagedFileException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedFileException(String message) {
+            super(message);
+        }
+    }
+
+    BlockFiles(SegmentCatalog catalog, DiskSet disks) {
+        this.catalog = catalog;
+        this.disks = disks;
+        usage = new DiskUsage(catalog, disks);
+    }
+
+    SegmentCatalog catalog() {
+        return catalog;
+    }
+
+    DiskSet diskSet() {
+        return disks;
+    }
+
+    DiskUsage usage() {
+        return usage;
+    }
+
+    /** The block at a place; fails if it is not what was written. */
+    byte[] read(Place place) throws IOException {
+        BlockDisk disk = diskOf(place);
+        if (isLost(place)) {
+            throw damaged(disk, place, "were not durable when the disk failed");
+        }
+        byte[] block = read(disk, place);
+        if (Place.checksumOf(block) != place.checksum()) {
+            throw damaged(disk, place, "do not match their checksum");
+        }
+        return block;
+    }
+
+    byte[] readUnchecked(Place place) throws IOException {
+        return read(diskOf(place), place);
+    }
+
+    private byte[] read(BlockDisk disk, Place place) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(pathOf(disk, place).toFile(), "r")) {
+            byte[] block = new byte[place.length()];
+            file.seek(place.offset());
+            file.readFully(block);
+            disks.readSucceeded(disk.id());
+            return block;
+        } catch (EOFException cut) {
+            throw damaged(disk, place, "are past its end");
+        } catch (IOException e) {
+            if (Files.notExists(pathOf(disk, place))) {
+                throw damaged(disk, place, "are gone with the file");
+            }
+            if (RocksFailures.isOutOfFiles(e) || (disk.isHome() && e instanceof FileNotFoundException)) {
+                throw e;
+            }
+            disks.readFailed(disk.id());
+            throw damaged(disk, place, "cannot be read: " + e.getMessage());
+        }
+    }
+
+    private BlockDisk diskOf(Place place) throws DamagedFileException {
+        if (place.isInPack()) {
+            return disks.home();
+        }
+        Segment segment = catalog.get(place.segment());
+        BlockDisk disk = segment == null ? diskWith(place.segment()) : disks.get(segment.disk());
+        if (disk == null) {
+            throw new DamagedFileException("segment " + place.segment() + " is on none of the disks");
+        }
+        if (!disk.isReadable()) {
+            throw new DamagedFileException("the disk " + disk.folder() + " has failed: " + disk.failure());
+        }
+        return disk;
+    }
+
+    /** Searches the disks for the file of a segment that has no entry. */
+    @Nullable
+    BlockDisk diskWith(long segment) {
+        return disks.all().stream()
+                .filter(disk -> disk.isReadable() && Files.exists(disk.files().segment(segment)))
+                .findAny()
+                .orElse(null);
+    }
+
+    private static Path pathOf(BlockDisk disk, Place place) {
+        return place.isInPack() ? disk.files().pack(place.file()) : disk.files().segment(place.segment());
+    }
+
+    private static DamagedFileException damaged(BlockDisk disk, Place place, String how) {
+        return new DamagedFileException(
+                pathOf(disk, place) + " is damaged, " + place.length() + " bytes at " + place.offset() + " " + how);
+    }
+
+    /** Whether a place in a segment is fsynced. */
+    boolean isDurable(Place place) {
+        Segment segment = catalog.get(place.segment());
+        return segment != null && place.end() <= segment.durable();
+    }
+
+    /** Whether a place will never be fsynced. */
+    boolean isLost(Place place) {
+        Segment segment = place.isInPack() ? null : catalog.get(place.segment());
+        return segment != null && !segment.isOpen() && place.end() > segment.durable();
+    }
+
+    /** Finds out whether a failed read concerns more blocks than one. */
+    void investigate(Place place) {
+        if (place.isInPack()) {
+            if (isCutOff(place)) {
+                setDamaged(place.file(), true);
+            }
+            return;
+        }
+        Segment segment = catalog.get(place.segment());
+        if (segment != null && isReadable(segment)) {
+            disks.probe(segment.disk());
+            examine(segment.number());
+        }
+    }
+
+    private boolean isCutOff(Place inPack) {
+        return pathOf(disks.home(), inPack).toFile().length() < inPack.end();
+    }
+
+    boolean isReadable(Segment segment) {
+        BlockDisk disk = disks.get(segment.disk());
+        return disk != null && disk.isReadable();
+    }
+
+    /** Compares a segment with its file. Returns the file's size, or -1 if it lacks blocks or its disk has failed. */
+    long examine(long number) {
+        Segment segment = catalog.get(number);
+        BlockDisk disk = segment == null ? null : disks.get(segment.disk());
+        if (segment == null || disk == null || !disk.isReadable()) {
+            damagedSegments.remove(number);
+            return -1;
+        }
+        long size = disk.files().segment(number).toFile().length();
+        long usable = segment.isOpen() ? size : Math.min(size, segment.durable());
+        if (usable >= segment.length() || !SegmentRows.isUsedBehind(catalog.rows(), number, usable)) {
+            if (damagedSegments.remove(number) != null) {
+                faults.incrementAndGet();
+            }
+            return size;
+        }
+        disks.probe(disk.id());
+        if (isReadable(segment) && !Objects.equals(damagedSegments.put(number, usable), usable)) {
+            faults.incrementAndGet();
+        }
+        return -1;
+    }
+
+    /** A view of the numbers of the segments that lack blocks although their disk is readable. */
+    NavigableSet<Long> damagedSegments() {
+        return damagedSegments.navigableKeySet();
+    }
+
+    /** Records whether a pack of format 3 lacks blocks. */
+    void setDamaged(long pack, boolean damaged) {
+        synchronized (damagedPacks) {
+            if (isDamaged(pack) != damaged) {
+                damagedPacks.set(Math.toIntExact(pack), damaged);
+                faults.incrementAndGet();
+            }
+        }
+    }
+
+    private boolean isDamaged(long pack) {
+        synchronized (damagedPacks) {
+            return damagedPacks.get(Math.toIntExact(pack));
+        }
+    }
+
+    /** Forgets the damage of the packs that no block is in any more. */
+    void retainPacks(BitSet used) {
+        synchronized (damagedPacks) {
+            damagedPacks.and(used);
+        }
+    }
+
+    /** One line about the missing and truncated files; null if there are none. */
+    @Nullable
+    String describeDamage() {
+        Map.Entry<Long, Long> first = damagedSegments.firstEntry();
+        Segment segment = first == null ? null : catalog.get(first.getKey());
+        BlockDisk disk = segment == null ? null : disks.get(segment.disk());
+        synchronized (damagedPacks) {
+            Path example;
+            if (segment != null && disk != null) {
+                example = disk.files().segment(segment.number());
+            } else if (!damagedPacks.isEmpty()) {
+                example = disks.home().files().pack(damagedPacks.nextSetBit(0));
+            } else {
+                return null;
+            }
+            int others = damagedSegments.size() + damagedPacks.cardinality() - 1;
+            return example + (others > 0 ? " and " + others + " more files are" : " is") + " missing or truncated";
+        }
+    }
+
+    @Override
+    public List<Disk> disks() {
+        return usage.report();
+    }
+
+    @Override
+    public long faultRevision() {
+        return faults.get() + disks.faults();
+    }
+
+    @Override
+    public void forget(Path folder) {
+        catalog.lock();
+        try {
+            disks.forget(folder);
+        } finally {
+            catalog.unlock();
+        }
+    }
+
+    @Override
+    public boolean isUnavailable(byte[] key) {
+        if (faultRevision() == 0 || (damagedSegments.isEmpty() && !hasDamagedPacks() && !disks.lacksSegments())) {
+            return false;
+        }
+        try {
+            Place place = PackRows.placeOf(catalog.rows(), key);
+            return place != null && isUnavailable(place);
+        } catch (CorruptDataException e) {
+            // No disk is at fault, and a read reports the corrupt row.
+            return false;
+        }
+    }
+
+    private boolean isUnavailable(Place place) {
+        if (place.isInPack()) {
+            return isDamaged(place.file()) && isCutOff(place);
+        }
+        Segment segment = catalog.get(place.segment());
+        return segment != null && place.end() > usableBytes(segment);
+    }
+
+    private long usableBytes(Segment segment) {
+        return isReadable(segment) ? damagedSegments.getOrDefault(segment.number(), Long.MAX_VALUE) : 0;
+    }
+
+    private boolean hasDamagedPacks() {
+        synchronized (damagedPacks) {
+            return !damagedPacks.isEmpty();
+        }
+    }
+
+    @Override
+    public Cursor<byte[]> unavailableBlocks() {
+        Iterator<Segment> segments = catalog.all().iterator();
+        return new Cursor<>() {
+            private Cursor<byte[]> current = unavailableInPacks();
+
+            @Override
+            public byte @Nullable [] next() {
+                byte[] key = current.next();
+                while (key == null && segments.hasNext()) {
+                    current.close();
+                    current = unavailableIn(segments.next());
+                    key = current.next();
+                }
+                return key;
+            }
+
+            @Override
+            public void close() {
+                current.close();
+            }
+        };
+    }
+
+    private Cursor<byte[]> unavailableInPacks() {
+        if (!hasDamagedPacks()) {
+            return Cursor.empty();
+        }
+        return PackRows.readablePlaces(catalog.rows())
+                .filter(block -> block.place().isInPack() && isUnavailable(block.place()))
+                .map(PackRows.Placed::key);
+    }
+
+    private Cursor<byte[]> unavailableIn(Segment segment) {
+        long usable = usableBytes(segment);
+        if (usable == Long.MAX_VALUE) {
+            return Cursor.empty();
+        }
+        return PackRows.readable(SegmentRows.membersBehind(catalog.rows(), segment.number(), usable))
+                .filter(this::mayBeCurrent)
+                .map(Member::key);
+    }
+
+    /** Whether a member's block is still there, or its corrupt place leaves that open. */
+    boolean mayBeCurrent(Member member) {
+        try {
+            Place place = PackRows.placeOf(catalog.rows(), member.key());
+            return place != null && member.isAt(place);
+        } catch (CorruptDataException e) {
+            return true;
+        }
+    }
+
+    /** A scan sees places that are gone meanwhile, so no file shrinks until {@link #endScan}. */
+    void beginScan() {
+        scans.incrementAndGet();
+    }
+
+    void endScan() {
+        scans.decrementAndGet();
+    }
+
+    boolean isScanned() {
+        return scans.get() > 0;
+    }
+}

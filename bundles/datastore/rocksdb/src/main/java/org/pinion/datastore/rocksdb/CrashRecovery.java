@@ -1,0 +1,103 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Objects;
+import java.util.Set;
+import org.pinion.datastore.rocksdb.PackRows.Placed;
+import org.pinion.datastore.rocksdb.SegmentRows.Member;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Drops the blocks whose rows survived a crash although their bytes were not fsynced. It can be interrupted at any point. */
+final class CrashRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
+    private static final int DROPPED_AT_ONCE = 4096;
+
+    private CrashRecovery() {}
+
+    static void run(BlockFiles files) throws IOException {
+        SegmentCatalog catalog = files.catalog();
+        dropUnsyncedPacks(catalog.rows(), files.diskSet().home().files());
+        for (Segment segment : catalog.all()) {
+            if (segment.isOpen()) {
+                try {
+                    dropUnsyncedBlocks(files, segment);
+                    catalog.update(segment.number(), entry -> entry.withState(Segment.State.SEALED));
+                } catch (ClusterException e) {
+                    // A full disk must not keep the peer from starting. The blocks read as damaged instead.
+                    LOG.warn(
+                            "the unsynced blocks of segment {} were not dropped: {}", segment.number(), e.getMessage());
+                    catalog.remember(Objects.requireNonNull(catalog.get(segment.number()))
+                            .withState(Segment.State.SEALED));
+                }
+            }
+        }
+    }
+
+    private static void dropUnsyncedBlocks(BlockFiles files, Segment segment) {
+        try (Cursor<Member> members = PackRows.readable(
+                SegmentRows.membersBehind(files.catalog().rows(), segment.number(), segment.durable()))) {
+            Member member = members.next();
+            while (member != null) {
+                try (IndexEdit edit = new IndexEdit(files.catalog(), Purpose.MAKING_ROOM)) {
+                    for (int i = 0; member != null && i < DROPPED_AT_ONCE; i++) {
+                        if (files.mayBeCurrent(member)) {
+                            edit.batch().delete(Space.META, PackRows.place(member.key()));
+                        }
+                        edit.removeMember(member);
+                        member = members.next();
+                    }
+                    edit.commit(Durability.LATER);
+                }
+            }
+        }
+    }
+
+    /** Only an earlier release leaves such packs, so the scan of all places happens once. */
+    private static void dropUnsyncedPacks(Datastore rows, PackFiles files) throws IOException {
+        Set<Long> unsynced = PackRows.unsynced(rows);
+        if (unsynced.isEmpty()) {
+            return;
+        }
+        for (long pack : unsynced) {
+            Files.deleteIfExists(files.pack(pack));
+        }
+        WriteBatch batch = new WriteBatch();
+        try (Cursor<Placed> places = PackRows.readablePlaces(rows)) {
+            for (Placed block = places.next(); block != null; block = places.next()) {
+                if (unsynced.contains(block.place().file())) {
+                    batch.delete(Space.META, PackRows.place(block.key()));
+                }
+                if (batch.changes().size() == DROPPED_AT_ONCE) {
+                    rows.write(batch, Durability.LATER);
+                    batch = new WriteBatch();
+                }
+            }
+        }
+        for (long pack : unsynced) {
+            batch.delete(Space.META, PackRows.length(pack)).delete(Space.META, PackRows.unsynced(pack));
+        }
+        rows.write(batch, Durability.SYNC);
+    }
+}

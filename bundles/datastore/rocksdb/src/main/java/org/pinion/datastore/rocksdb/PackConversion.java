@@ -1,0 +1,243 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.pinion.datastore.rocksdb.PackRows.Placed;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.StoreFolder;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the blocks of format 3's packs into segments and deletes the packs. Nothing leads from a pack to its blocks, so a scan
+ * of all places collects those of as many packs as fit into memory. The scan can take many steps, because places only ever
+ * leave packs. It stores no progress and so needs no recovery. Steps run under the mover's lock.
+ */
+final class PackConversion {
+    /** About 13 MB of heap, and 25 GB of blocks of the usual size. */
+    static final int WINDOW_BLOCKS = 100_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
+    private static final int PLACES_PER_STEP = 50_000;
+
+    private final BlockFiles files;
+    private final RocksStore rows;
+    private final PackFiles packs;
+    private final BlockMover mover;
+    private final int windowBlocks;
+    /** After a scan, all blocks of the packs from {@link #firstPack} up to but not including {@link #endPack}. */
+    private final NavigableMap<Long, List<Placed>> window = new TreeMap<>();
+
+    private final BitSet used = new BitSet();
+    private long firstPack;
+    private long endPack;
+    private int collected;
+    /** The key from which the scan goes on; null between scans. */
+    private byte @Nullable [] position;
+
+    private boolean deletesUnknownPacks;
+    private boolean packsRemain;
+    private volatile boolean running;
+    private volatile boolean cancelled;
+
+    PackConversion(BlockFiles files, BlockMover mover, int windowBlocks) {
+        this.files = files;
+        this.mover = mover;
+        this.windowBlocks = windowBlocks;
+        rows = files.catalog().rows();
+        packs = files.diskSet().home().files();
+    }
+
+    /**
+     * Begins again if packs are left. The first scan ends by deleting those without blocks.
+     *
+     * @param requested whether a garbage collection asks, which also deletes packs that the index has never known
+     */
+    void restart(boolean requested) {
+        deletesUnknownPacks = requested || files.diskSet().home().isLeaving();
+        packsRemain = false;
+        used.clear();
+        beginScan(0);
+        running = files.usage().packBytes() > 0;
+    }
+
+    private void beginScan(long from) {
+        window.clear();
+        firstPack = from;
+        endPack = Long.MAX_VALUE;
+        collected = 0;
+        position = new byte[0];
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    boolean isInFirstScan() {
+        return running && firstPack == 0 && position != null;
+    }
+
+    void cancel() {
+        cancelled = true;
+    }
+
+    /** Returns false if there is nothing to do now. A step that has failed can be repeated. */
+    boolean step() throws IOException {
+        if (!running || files.isScanned()) {
+            return false;
+        }
+        try {
+            byte[] from = position;
+            if (from != null) {
+                scan(from);
+            } else if (!window.isEmpty()) {
+                convert();
+            } else if (endPack != Long.MAX_VALUE) {
+                beginScan(endPack);
+            } else {
+                finish();
+            }
+            return true;
+        } catch (CorruptDataException e) {
+            // Without the whole index no pack is known to be unused.
+            running = false;
+            window.clear();
+            LOG.warn("packs are not converted while their index is corrupt: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private void scan(byte[] from) throws IOException {
+        try (Cursor<Placed> places = PackRows.places(rows, from, null)) {
+            int read = 0;
+            for (Placed block = places.next(); block != null; block = places.next()) {
+                position = block.key();
+                if (read++ == PLACES_PER_STEP || cancelled) {
+                    return;
+                }
+                if (block.place().isInPack()) {
+                    collect(block);
+                }
+                position = Arrays.copyOf(block.key(), block.key().length + 1);
+            }
+        }
+        if (firstPack > 0 || deleteUnused()) {
+            position = null;
+        }
+    }
+
+    private void collect(Placed block) {
+        long pack = block.place().file();
+        if (!used.get(Math.toIntExact(pack))) {
+            used.set(Math.toIntExact(pack));
+            long needed = Math.max(block.place().end(), PackRows.numberAt(rows, PackRows.length(pack), 0));
+            if (packs.pack(pack).toFile().length() < needed) {
+                files.setDamaged(pack, true);
+            }
+        }
+        if (pack < firstPack || pack >= endPack) {
+            return;
+        }
+        window.computeIfAbsent(pack, number -> new ArrayList<>()).add(block);
+        if (++collected > windowBlocks && window.size() > 1) {
+            Map.Entry<Long, List<Placed>> last = window.pollLastEntry();
+            endPack = last.getKey();
+            collected -= last.getValue().size();
+        }
+    }
+
+    /** Also measures the other packs. Returns false if it has to be repeated. */
+    private boolean deleteUnused() throws IOException {
+        files.retainPacks(used);
+        AtomicLong bytes = new AtomicLong();
+        boolean complete = mover.mayDelete()
+                && packs.visitPacks(pack -> {
+                    boolean isUsed = used.get(Math.toIntExact(pack));
+                    if (!isUsed && (deletesUnknownPacks || rows.contains(Space.META, PackRows.length(pack)))) {
+                        Files.delete(packs.pack(pack));
+                    } else {
+                        packsRemain |= !isUsed;
+                        bytes.addAndGet(packs.pack(pack).toFile().length());
+                    }
+                    return !cancelled;
+                });
+        files.usage().setPackBytes(Math.max(1, bytes.get()));
+        return complete;
+    }
+
+    private void convert() throws IOException {
+        BlockDisk home = files.diskSet().home();
+        long budget = BlockMover.stepBytes(home);
+        List<Placed> blocks = new ArrayList<>();
+        Set<Long> chosen = new HashSet<>();
+        boolean freesSpace = true;
+        for (Map.Entry<Long, List<Placed>> pack : window.entrySet()) {
+            budget -= pack.getValue().stream()
+                    .mapToLong(block -> block.place().length())
+                    .sum();
+            if (!chosen.isEmpty() && (budget < 0 || blocks.size() >= BlockMover.MAX_BLOCKS)) {
+                break;
+            }
+            chosen.add(pack.getKey());
+            pack.getValue().sort(Comparator.comparingLong(block -> block.place().offset()));
+            blocks.addAll(pack.getValue());
+            freesSpace &= !PackFiles.mayBeLinked(packs.pack(pack.getKey()));
+        }
+        Set<Long> emptied = new HashSet<>(chosen);
+        mover.move(blocks, freesSpace ? home : null).forEach(left -> emptied.remove(left.file()));
+        if (!mover.mayDelete()) {
+            return;
+        }
+        for (long pack : emptied) {
+            long size = packs.pack(pack).toFile().length();
+            Files.deleteIfExists(packs.pack(pack));
+            files.setDamaged(pack, false);
+            files.usage().setPackBytes(Math.max(1, files.usage().packBytes() - size));
+        }
+        packsRemain |= emptied.size() < chosen.size();
+        chosen.forEach(window::remove);
+    }
+
+    private void finish() throws IOException {
+        if (!packsRemain) {
+            if (Files.exists(packs.folder())) {
+                StoreFolder.sync(packs.folder());
+            }
+            WriteBatch batch = new WriteBatch();
+            PackRows.forgetPacks(batch);
+            rows.write(batch, Durability.LATER);
+            files.usage().setPackBytes(0);
+            LOG.info("all packs in {} are converted to segments", packs.folder());
+        }
+        running = false;
+    }
+}

@@ -1,0 +1,292 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.Space;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The store's background work, in short steps: checking files, converting packs, moving rows, draining and compacting.
+ * {@link StoreUpkeep} schedules it. Thread-safe.
+ */
+final class StoreMaintenance {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
+
+    private final BlockFiles files;
+    private final SegmentCatalog catalog;
+    private final DiskSet disks;
+    private final SegmentWriter writer;
+    private final BlockMover mover;
+    private final PackConversion conversion;
+    private final RowMigration migration;
+    /** The mover's lock, taken before the catalogue's. It is fair, so that a requested compaction takes turns with the rest. */
+    private final Lock moving = new ReentrantLock(true);
+
+    private final AtomicBoolean garbageGrew = new AtomicBoolean();
+    private final AtomicBoolean garbageWaits = new AtomicBoolean();
+    private final AtomicBoolean roundIsDue = new AtomicBoolean();
+    private final AtomicBoolean checkIsDue = new AtomicBoolean();
+    private final Map<Task, String> failures = new ConcurrentHashMap<>();
+    /** The tasks that have failed since the last tick. */
+    private final Set<Task> paused = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable SegmentCheck check;
+    private volatile @Nullable CompactionRound round;
+    private volatile long diskChanges = -1;
+    private volatile long lastReexamined;
+    private volatile boolean closed;
+
+    private enum Task {
+        CHECK,
+        ROWS,
+        SEGMENTS,
+        PACKS
+    }
+
+    /** {@code writer} is the one for new blocks, which the catalogue's lock guards. */
+    StoreMaintenance(BlockFiles files, SegmentWriter writer, StampedLock leavingRows) {
+        this.files = files;
+        this.writer = writer;
+        catalog = files.catalog();
+        disks = files.diskSet();
+        mover = new BlockMover(files, leavingRows);
+        conversion = new PackConversion(files, mover, PackConversion.WINDOW_BLOCKS);
+        migration = new RowMigration(files, mover);
+    }
+
+    void garbageGrew() {
+        garbageGrew.set(true);
+    }
+
+    /** A file that is found missing is seldom the only one. */
+    void checkAgain() {
+        checkIsDue.set(true);
+    }
+
+    /** Whether anything can become due without a call of the store. */
+    boolean needsTicks() {
+        return disks.needsProbes()
+                || diskChanges != disks.changes()
+                || garbageGrew.get()
+                || garbageWaits.get()
+                || roundIsDue.get()
+                || checkIsDue.get()
+                || check != null
+                || round != null
+                || !paused.isEmpty()
+                || conversion.isRunning()
+                || migration.isRunning()
+                || !files.damagedSegments().isEmpty();
+    }
+
+    /** Whether writers are ahead of the mover, so that it should not pause between steps. */
+    boolean isBehind() {
+        return disks.usesDataDisks() && files.usage().backlog() >= RowMigration.URGENT_BYTES;
+    }
+
+    /** Why blocks cannot be moved; null if nothing has failed. */
+    @Nullable
+    String failure() {
+        return failures.values().stream().sorted().findFirst().orElse(null);
+    }
+
+    /** Probes the disks and the damaged files, and lets waiting work go on. Called every few seconds; waits for no step. */
+    void tick() {
+        disks.probe();
+        long before = files.faultRevision();
+        List<Long> damaged = files.damagedSegments().tailSet(lastReexamined, false).stream()
+                .limit(SegmentCheck.SEGMENTS_PER_STEP)
+                .toList();
+        damaged.forEach(files::examine);
+        lastReexamined = damaged.size() < SegmentCheck.SEGMENTS_PER_STEP ? 0 : damaged.get(damaged.size() - 1);
+        // A compaction during a garbage collection would copy blocks that are about to be removed.
+        if (garbageGrew.getAndSet(false)) {
+            garbageWaits.set(true);
+        } else if (garbageWaits.getAndSet(false) || files.faultRevision() != before) {
+            roundIsDue.set(true);
+        }
+        if (!files.usage().crowded().isEmpty()) {
+            roundIsDue.set(true);
+        }
+        migration.tick();
+        paused.clear();
+    }
+
+    /** Does one step of each task, and returns whether more can be done at once. */
+    boolean step() {
+        boolean more = false;
+        moving.lock();
+        try {
+            for (Task task : Task.values()) {
+                more |= !closed && !paused.contains(task) && attempt(task);
+            }
+        } finally {
+            moving.unlock();
+        }
+        if (migration.takeCompaction()) {
+            catalog.rows().compact(Space.BLOCKS);
+        }
+        return more;
+    }
+
+    private boolean attempt(Task task) {
+        try {
+            boolean more = switch (task) {
+                case CHECK -> checkFiles();
+                case ROWS -> migration.step();
+                case SEGMENTS -> compactSegments();
+                case PACKS -> conversion.step();
+            };
+            if (task != Task.SEGMENTS) {
+                report(task, null);
+            }
+            return more;
+        } catch (IOException | ClusterException e) {
+            paused.add(task);
+            report(task, String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    private void report(Task task, @Nullable String failure) {
+        if (failure == null) {
+            failures.remove(task);
+        } else if (failures.put(task, failure) == null) {
+            LOG.warn("moving or checking blocks failed and will be retried: {}", failure);
+        }
+    }
+
+    private boolean checkFiles() throws IOException {
+        SegmentCheck running = check;
+        if (running == null) {
+            long changes = disks.changes();
+            if (!checkIsDue.getAndSet(false) && changes == diskChanges) {
+                return false;
+            }
+            running = new SegmentCheck(files);
+            check = running;
+            diskChanges = changes;
+        }
+        if (!running.step()) {
+            roundIsDue.set(true);
+            check = null;
+            if (!conversion.isRunning()) {
+                conversion.restart(false);
+            }
+        }
+        return true;
+    }
+
+    private boolean compactSegments() throws IOException {
+        // The check finds the segments with unindexed bytes, which a round must leave alone.
+        if (check != null || diskChanges != disks.changes()) {
+            round = null;
+            return false;
+        }
+        CompactionRound running = round;
+        if (running == null) {
+            if (!roundIsDue.get()) {
+                return false;
+            }
+            seal(segment -> {
+                BlockDisk disk = disks.get(segment.disk());
+                return disk == null || !disk.isActive() || segment.live() == 0;
+            });
+            running = new CompactionRound(files, mover, false);
+            round = running;
+            roundIsDue.set(false);
+        }
+        boolean more = running.step();
+        report(Task.SEGMENTS, running.failure());
+        if (more) {
+            return true;
+        }
+        if (running.needsRetry()) {
+            paused.add(Task.SEGMENTS);
+            roundIsDue.set(true);
+        } else if (!conversion.isRunning()) {
+            // Repairs may have replaced the blocks that kept the last packs.
+            conversion.restart(false);
+        }
+        round = null;
+        catalog.lock();
+        try {
+            disks.releaseEmptyDisks();
+        } finally {
+            catalog.unlock();
+        }
+        return false;
+    }
+
+    private void seal(Predicate<Segment> condition) throws IOException {
+        mover.writer().sealIf(condition);
+        catalog.lock();
+        try {
+            writer.sealIf(condition);
+        } finally {
+            catalog.unlock();
+        }
+    }
+
+    /** Frees the space of removed blocks before it returns, as far as the disks allow. */
+    void compact() throws IOException {
+        CompactionRound requested = new CompactionRound(files, mover, true);
+        boolean more = true;
+        for (boolean first = true; more; first = false) {
+            moving.lock();
+            try {
+                if (closed) {
+                    return;
+                }
+                if (first) {
+                    seal(requested.selection());
+                    conversion.restart(true);
+                }
+                more = (conversion.isInFirstScan() && conversion.step()) || requested.step();
+            } finally {
+                moving.unlock();
+            }
+        }
+        if (requested.failure() != null) {
+            LOG.warn("some segments were not compacted: {}", requested.failure());
+        }
+    }
+
+    /** Waits for the running step; none follows. */
+    void close() {
+        closed = true;
+        conversion.cancel();
+        moving.lock();
+        try {
+            mover.writer().seal();
+        } catch (IOException | ClusterException e) {
+            LOG.debug("the next start seals the mover's segment: {}", e.toString());
+        } finally {
+            moving.unlock();
+        }
+    }
+}
