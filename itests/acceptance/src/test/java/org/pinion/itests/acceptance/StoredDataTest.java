@@ -84,6 +84,12 @@ class StoredDataTest {
             Program.script(RaftPeers.LIMIT, Map.of(), peer.folder(), "tar xzf " + archive)
                     .expectSuccess();
 
+            if (!raft) {
+                assertThat(peer.service("state", "verify", "--dry-run", "--blocks")
+                                .out())
+                        .as("before the conversion")
+                        .contains("datastore: fine");
+            }
             peer.start();
             assertThat(peer.ctl("state", "export").expectSuccess())
                     .isEqualTo(new String(stored(consensus + "-1bdfff1.jsonl"), StandardCharsets.UTF_8));
@@ -91,14 +97,25 @@ class StoredDataTest {
             peer.ctl("ipfs", "gc").expectSuccess();
             assertThat(peer.ctl("cat", "a folder/text").expectSuccess()).isEqualTo("stored by an earlier release\n");
             if (!raft) {
-                String large = IntStream.rangeClosed(1, 40)
-                        .mapToObj("%262144d"::formatted)
-                        .collect(Collectors.joining());
-                assertThat(peer.ctl("cat", "a folder/large").expectSuccess().equals(large))
-                        .as("the packed file has its bytes")
-                        .isTrue();
+                assertHasLargeFile(peer);
+                Path packs = peer.folder().resolve("pinion/data/rocksdb/packs");
+                Await.until(
+                        "the pack is converted",
+                        RaftPeers.LIMIT,
+                        () -> Files.exists(packs.resolve("1.pack")) ? "not yet" : "",
+                        peer::log);
+                assertThat(packs.resolve("000/1.seg")).isNotEmptyFile();
+                assertHasLargeFile(peer);
             }
         }
+    }
+
+    private static void assertHasLargeFile(TestPeer peer) {
+        String large =
+                IntStream.rangeClosed(1, 40).mapToObj("%262144d"::formatted).collect(Collectors.joining());
+        assertThat(peer.ctl("cat", "a folder/large").expectSuccess().equals(large))
+                .as("the packed file has its bytes")
+                .isTrue();
     }
 
     private static byte[] stored(String name) throws IOException {

@@ -20,8 +20,8 @@ import static org.pinion.datastore.rocksdb.TestStore.BLOCK;
 import static org.pinion.datastore.rocksdb.TestStore.MIB;
 import static org.pinion.datastore.rocksdb.TestStore.draining;
 import static org.pinion.datastore.rocksdb.TestStore.segmentBytes;
-import static org.pinion.itests.testkit.ScanResult.key;
-import static org.pinion.itests.testkit.ScanResult.value;
+import static org.pinion.itests.testkit.contract.ScanResult.key;
+import static org.pinion.itests.testkit.contract.ScanResult.value;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -15,7 +15,7 @@ package org.pinion.datastore.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.pinion.itests.testkit.ScanResult.key;
+import static org.pinion.itests.testkit.contract.ScanResult.key;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.pinion.datastore.rocksdb.TestStore.BLOCK;
-import static org.pinion.itests.testkit.ScanResult.key;
+import static org.pinion.itests.testkit.contract.ScanResult.key;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,8 +14,8 @@
 package org.pinion.datastore.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.pinion.itests.testkit.ScanResult.key;
-import static org.pinion.itests.testkit.ScanResult.value;
+import static org.pinion.itests.testkit.contract.ScanResult.key;
+import static org.pinion.itests.testkit.contract.ScanResult.value;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.itests.testkit.DiskFaults;
-import org.pinion.itests.testkit.ScanResult;
+import org.pinion.itests.testkit.contract.ScanResult;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.DurableFiles;
