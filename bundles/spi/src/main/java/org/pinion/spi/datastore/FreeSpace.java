@@ -51,7 +51,7 @@ public final class FreeSpace {
      */
     public record Room(long free, long total) {
         /** Bytes that content does not get. */
-        long reserve() {
+        public long reserve() {
             return Math.min(RESERVE_BYTES, total / 8);
         }
     }

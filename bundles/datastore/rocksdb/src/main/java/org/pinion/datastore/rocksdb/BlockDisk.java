@@ -94,7 +94,9 @@ record BlockDisk(
     /** The bytes that a copy may take from the reserve if its original on this disk is then deleted. */
     long roomForCopies() {
         try {
-            return space.look().free() / 2;
+            FreeSpace.Room room = space.look();
+            // Below a quarter of the reserve, the rows that switch to the copy would be refused.
+            return Math.max(0, room.free() - room.reserve() / 4) / 4 * 3;
         } catch (ClusterException vanished) {
             return 0;
         }

@@ -197,13 +197,19 @@ final class PackConversion {
     private void convert() throws IOException {
         BlockDisk home = files.diskSet().home();
         long budget = BlockMover.stepBytes(home);
+        long room = Math.max(files.usage().available(), home.isActive() ? home.roomForCopies() : 0);
         List<Placed> blocks = new ArrayList<>();
         Set<Long> chosen = new HashSet<>();
         boolean freesSpace = true;
         for (Map.Entry<Long, List<Placed>> pack : window.entrySet()) {
-            budget -= pack.getValue().stream()
+            long bytes = pack.getValue().stream()
                     .mapToLong(block -> block.place().length())
                     .sum();
+            if (bytes > room) {
+                // On a full disk the emptier packs make room for this one.
+                continue;
+            }
+            budget -= bytes;
             if (!chosen.isEmpty() && (budget < 0 || blocks.size() >= BlockMover.MAX_BLOCKS)) {
                 break;
             }
@@ -211,6 +217,9 @@ final class PackConversion {
             pack.getValue().sort(Comparator.comparingLong(block -> block.place().offset()));
             blocks.addAll(pack.getValue());
             freesSpace &= !PackFiles.mayBeLinked(packs.pack(pack.getKey()));
+        }
+        if (chosen.isEmpty()) {
+            throw files.usage().full(packs.pack(window.firstKey()).toFile().length());
         }
         Set<Long> emptied = new HashSet<>(chosen);
         mover.move(blocks, freesSpace ? home : null).forEach(left -> emptied.remove(left.file()));
