@@ -19,7 +19,7 @@ import org.pinion.spi.Pin;
 import org.pinion.toolkit.internal.TrashProtocol;
 
 /**
- * Selects pins in the trash. The times are by the clock of the peer that asks, in milliseconds since the epoch.
+ * Selects pins in the trash. The times are in milliseconds since the epoch.
  *
  * @param sinceMillis the earliest unpin
  * @param untilMillis the latest unpin
@@ -31,8 +31,21 @@ record TrashFilter(long sinceMillis, long untilMillis, String name, boolean whol
         return new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, name, true);
     }
 
-    static TrashFilter of(TrashProtocol.Find request) {
-        return new TrashFilter(request.since(), request.until(), request.name(), request.wholeName());
+    /** The filter of a request by this peer's clock, which is {@code offsetMillis} behind the caller's. */
+    static TrashFilter of(TrashProtocol.Find request, long offsetMillis) {
+        return new TrashFilter(
+                shifted(request.since(), offsetMillis),
+                shifted(request.until(), offsetMillis),
+                request.name(),
+                request.wholeName());
+    }
+
+    private static long shifted(long millis, long offsetMillis) {
+        return millis == Long.MIN_VALUE || millis == Long.MAX_VALUE ? millis : millis - offsetMillis;
+    }
+
+    boolean limitsTime() {
+        return sinceMillis != Long.MIN_VALUE || untilMillis != Long.MAX_VALUE;
     }
 
     TrashProtocol.Find request(long nowMillis, boolean latest, int limit, @Nullable Cid after) {

@@ -42,19 +42,21 @@ import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.text.ReportTexts;
 
-/** The jobs of the trash: one records unpins, and one expires entries, or releases them early beside a Kubo that is short of space. Any thread. */
+/** The jobs of the trash: one records unpins, one indexes the entries of an earlier release, and one expires entries, or releases them early beside a Kubo that is short of space. Any thread. */
 final class TrashJobs implements StatusListener, ProblemSource {
     /** Collects the changes of the pin set into one write. */
     static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+    private static final int INDEX_PACING = 2;
 
     private final LocalTrash trash;
     private final TrashReleaseJob releases;
     private final NodeCopies copies;
     private final Job recording;
     private final Job expiry;
+    private final Job indexing;
     private final LastingProblem stuck;
     private final List<DormantListener<?>> listeners;
     private volatile boolean used;
@@ -80,6 +82,10 @@ final class TrashJobs implements StatusListener, ProblemSource {
                 .needs(needed)
                 .pausable()
                 .buildAsync(this::expire);
+        indexing = Job.define("trash.index", JobScope.EVERY_PEER, parts, executors)
+                .needs(needed)
+                .paced(INDEX_PACING, INTERVAL)
+                .build(run -> trash.store().indexSome() ? Next.NOW : Next.IDLE);
         stuck = new LastingProblem("trash-stuck", INTERVAL.multipliedBy(4), executors);
         BooleanSupplier inUse = () -> used;
         listeners = List.of(
@@ -124,7 +130,11 @@ final class TrashJobs implements StatusListener, ProblemSource {
     }
 
     private Next record() {
-        if (trash.update().size() > 0) {
+        TrashStore store = trash.update();
+        if (!store.isIndexed()) {
+            indexing.wake();
+        }
+        if (store.size() > 0) {
             listen();
             expiry.wakeAfter(Collections.min(List.of(trash.retention(), INTERVAL)));
         }

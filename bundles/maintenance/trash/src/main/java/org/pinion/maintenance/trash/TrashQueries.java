@@ -64,21 +64,23 @@ final class TrashQueries {
 
     private TrashProtocol.Matches find(TrashProtocol.Find request) {
         long offset = request.now() - clock.millis();
-        TrashFilter filter = TrashFilter.of(request);
+        TrashFilter filter = TrashFilter.of(request, offset);
         long limit = Math.min(request.limit(), MAX_FOUND);
-        boolean latest = request.latest();
+        TrashStore store = trash.update();
+        boolean byIndex = request.latest() && store.isIndexed();
+        boolean sorts = request.latest() && !byIndex;
         Queue<TrashEntry> found =
-                latest ? new PriorityQueue<>(Comparator.comparingLong(TrashEntry::unpinnedMillis)) : new ArrayDeque<>();
+                sorts ? new PriorityQueue<>(Comparator.comparingLong(TrashEntry::unpinnedMillis)) : new ArrayDeque<>();
         boolean more = false;
-        try (Cursor<TrashEntry> all = trash.update().list(request.after())) {
+        try (Cursor<TrashEntry> all = byIndex ? store.latest(filter) : store.candidates(filter, request.after())) {
             for (TrashEntry entry = all.next(); entry != null; entry = all.next()) {
                 if (!(entry.isWhole() || (request.shards() && entry.pin().type() == PinType.SHARD))
-                        || !filter.matches(entry.pin(), entry.unpinnedMillis() + offset)
+                        || !filter.matches(entry.pin(), entry.unpinnedMillis())
                         || trash.isPinned(entry.cid())) {
                     continue;
                 }
                 more = found.size() >= limit;
-                if (more && !latest) {
+                if (more && !sorts) {
                     break;
                 }
                 found.add(entry);

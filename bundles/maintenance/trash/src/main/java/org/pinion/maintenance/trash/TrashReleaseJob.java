@@ -196,8 +196,7 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
 
     private List<Cid> removeOldest(Predicate<TrashEntry> wanted) {
         TrashStore store = trash.store();
-        return store.remove(
-                store.oldest(LocalTrash.BATCH).stream().takeWhile(wanted).toList());
+        return store.remove(store.oldest(LocalTrash.BATCH, wanted));
     }
 
     private CompletableFuture<Released> start(Reason reason, Supplier<List<Cid>> nextBatch) {

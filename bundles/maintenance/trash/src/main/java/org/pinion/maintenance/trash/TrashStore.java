@@ -18,14 +18,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -35,6 +38,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.RemovedPins;
 import org.pinion.spi.state.UnpinHolds;
+import org.pinion.toolkit.internal.TrashProtocol;
 
 /**
  * The entries of the trash in one datastore, at most one for each CID. Entries age by an uptime clock, which runs only while the
@@ -42,10 +46,12 @@ import org.pinion.spi.state.UnpinHolds;
  * removal in the journal, or an entry whose copy is gone. Any thread; blocks on the disk.
  *
  * <pre>
- * META  "trash/clock"                 8 bytes uptime, ms
+ * META  "trash/clock"                 8 bytes uptime, ms | 8 bytes number of entries, once the {@link TrashIndex} is built
  * META  "trash/e/" CID                8 bytes uptime | 8 bytes wall clock, ms | 8 bytes size | the pin as protobuf
  * META  "trash/t/" 8 bytes uptime CID    empty; orders the entries by age
  * </pre>
+ *
+ * An earlier release writes the clock without the number whenever it adds an entry, which has the index rebuilt.
  */
 final class TrashStore {
     private static final byte[] CLOCK = ascii("trash/clock");
@@ -54,6 +60,8 @@ final class TrashStore {
     private static final byte[] AGES = ascii("trash/t/");
     private static final byte[] AGES_END = ascii("trash/t0");
     private static final int HEAD_BYTES = 3 * Long.BYTES;
+    /** The most matches of a filter that are sorted in memory. */
+    private static final int MAX_SORTED = 10_000;
 
     private final Datastore store;
     private final PinCodec codec;
@@ -61,11 +69,13 @@ final class TrashStore {
     private final long openedNanos;
     private final long openedUptimeMillis;
     private volatile long size;
+    private volatile boolean indexed;
+    private @Nullable Cid indexedUpTo;
 
     /** No entry is older. Scans start here, so that they do not pass the tombstones of released entries. */
     private long oldestUptimeMillis;
 
-    /** Counts the entries, which takes about a second per million. */
+    /** Counts the entries if an earlier release wrote them, which takes about a second per million. */
     TrashStore(Datastore store, PinCodec codec, LongSupplier nanoTime) {
         this.store = store;
         this.codec = codec;
@@ -73,13 +83,43 @@ final class TrashStore {
         openedNanos = nanoTime.getAsLong();
         byte[] clock = store.get(Space.META, CLOCK);
         openedUptimeMillis = clock == null ? 0 : ByteBuffer.wrap(clock).getLong();
+        indexed = clock == null || clock.length > Long.BYTES;
+        size = clock != null && indexed ? ByteBuffer.wrap(clock).getLong(Long.BYTES) : count(store);
+    }
+
+    private static long count(Datastore store) {
         long count = 0;
         try (Cursor<Datastore.Row> rows = store.scan(Space.META, AGES, AGES_END)) {
             while (rows.next() != null) {
                 count++;
             }
         }
-        size = count;
+        return count;
+    }
+
+    boolean isIndexed() {
+        return indexed;
+    }
+
+    /** Indexes the next entries, and returns whether there are more. */
+    synchronized boolean indexSome() {
+        if (indexed) {
+            return false;
+        }
+        WriteBatch batch = new WriteBatch();
+        if (indexedUpTo == null) {
+            TrashIndex.deleteAll(batch);
+        }
+        List<TrashEntry> page = list(indexedUpTo).take(LocalTrash.BATCH);
+        page.forEach(entry -> TrashIndex.put(batch, entry));
+        store.write(batch, Datastore.Durability.LATER);
+        if (page.size() == LocalTrash.BATCH) {
+            indexedUpTo = page.get(page.size() - 1).cid();
+            return true;
+        }
+        indexed = true;
+        saveClock();
+        return false;
     }
 
     /** Whether a datastore has an entry. Needs no open store, so the tracker never waits for the count. */
@@ -102,14 +142,15 @@ final class TrashStore {
 
     /** Saves the uptime clock. After a crash it continues from the saved value. */
     synchronized void saveClock() {
-        store.write(withClock(new WriteBatch(Purpose.MAKING_ROOM)), Datastore.Durability.LATER);
+        store.write(withClock(new WriteBatch(Purpose.MAKING_ROOM), size), Datastore.Durability.LATER);
     }
 
-    private WriteBatch withClock(WriteBatch batch) {
-        return batch.put(
-                Space.META,
-                CLOCK,
-                ByteBuffer.allocate(Long.BYTES).putLong(uptimeMillis()).array());
+    private WriteBatch withClock(WriteBatch batch, long entries) {
+        byte[] value = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(uptimeMillis())
+                .putLong(entries)
+                .array();
+        return batch.put(Space.META, CLOCK, indexed ? value : Arrays.copyOf(value, Long.BYTES));
     }
 
     @Nullable
@@ -124,6 +165,32 @@ final class TrashStore {
         return store.scan(Space.META, from, ENTRIES_END).map(row -> decode(row.value()));
     }
 
+    /** Like {@link #list}, but may omit entries that do not match a filter. */
+    Cursor<TrashEntry> candidates(TrashFilter filter, @Nullable Cid after) {
+        if (indexed && filter.limitsTime()) {
+            List<TrashProtocol.Match> few = TrashIndex.scan(store, filter).take(MAX_SORTED);
+            if (few.size() < MAX_SORTED) {
+                return entries(Cursor.of(few.stream()
+                        .filter(unpin -> after == null || unpin.cid().compareTo(after) > 0)
+                        .sorted(Comparator.comparing(TrashProtocol.Match::cid))
+                        .toList()));
+            }
+        }
+        return list(after);
+    }
+
+    /** The entries that may match a filter, the latest unpin first. It needs {@link #isIndexed}. */
+    Cursor<TrashEntry> latest(TrashFilter filter) {
+        return entries(TrashIndex.scan(store, filter));
+    }
+
+    private Cursor<TrashEntry> entries(Cursor<TrashProtocol.Match> unpins) {
+        return unpins.map(unpin -> Optional.ofNullable(get(unpin.cid()))
+                        .filter(entry -> entry.unpinnedMillis() == unpin.unpinned()))
+                .filter(Optional::isPresent)
+                .map(Optional::orElseThrow);
+    }
+
     /** Moves removals from the journal into entries, in one write. A removal that was no unpin is only forgotten. */
     synchronized void adopt(RemovedPins journal, Set<Cid> cids, long nowMillis, ToLongFunction<Cid> sizes) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
@@ -136,16 +203,20 @@ final class TrashStore {
             }
             journal.forgetRemoval(batch, cid);
             if (UnpinHolds.of(store, cid) != UnpinHolds.Hold.KEPT) {
-                added += stageRemoval(batch, cid) ? 0 : 1;
-                batch.put(
-                        Space.META,
-                        entryKey(cid),
-                        encode(new TrashEntry(pin, nowMillis, uptime, sizes.applyAsLong(cid))));
+                TrashEntry former = get(cid);
+                if (former == null) {
+                    added++;
+                } else {
+                    stageRemoval(batch, former);
+                }
+                TrashEntry entry = new TrashEntry(pin, nowMillis, uptime, sizes.applyAsLong(cid));
+                batch.put(Space.META, entryKey(cid), encode(entry));
+                TrashIndex.put(batch, entry);
                 batch.put(Space.META, ageKey(uptime, cid.bytes()), new byte[0]);
             }
         }
         if (!batch.isEmpty()) {
-            store.write(withClock(batch), Datastore.Durability.LATER);
+            store.write(withClock(batch, size + added), Datastore.Durability.LATER);
             size += added;
         }
     }
@@ -157,6 +228,18 @@ final class TrashStore {
         store.write(batch, Datastore.Durability.LATER);
     }
 
+    /** The oldest entries up to the first that is not wanted, at most {@code limit}, oldest first. */
+    List<TrashEntry> oldest(int limit, Predicate<TrashEntry> wanted) {
+        // The expiry job usually wants none.
+        List<TrashEntry> first = oldest(1);
+        if (first.isEmpty() || !wanted.test(first.get(0))) {
+            return List.of();
+        }
+        return oldest(limit).stream()
+                .takeWhile(entry -> first.contains(entry) || wanted.test(entry))
+                .toList();
+    }
+
     /** The oldest entries, at most {@code limit}, oldest first. */
     synchronized List<TrashEntry> oldest(int limit) {
         List<TrashEntry> found = store.scan(Space.META, ageKey(oldestUptimeMillis, new byte[0]), AGES_END)
@@ -166,6 +249,10 @@ final class TrashStore {
                 .map(Optional::orElseThrow)
                 .take(limit);
         oldestUptimeMillis = found.isEmpty() ? uptimeMillis() : found.get(0).uptimeMillis();
+        if (found.isEmpty()) {
+            // The stored number is too high after removals that could not update it.
+            size = 0;
+        }
         return found;
     }
 
@@ -174,24 +261,29 @@ final class TrashStore {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         List<Cid> removed = new ArrayList<>();
         for (TrashEntry entry : entries) {
-            if (entry.equals(get(entry.cid())) && stageRemoval(batch, entry.cid())) {
+            if (entry.equals(get(entry.cid()))) {
+                stageRemoval(batch, entry);
                 removed.add(entry.cid());
             }
         }
         if (!removed.isEmpty()) {
-            store.write(batch, Datastore.Durability.LATER);
+            WriteBatch counted = withClock(new WriteBatch(Purpose.MAKING_ROOM), size - removed.size());
+            batch.changes().forEach(change -> counted.delete(change.space(), change.key()));
+            try {
+                store.write(counted, Datastore.Durability.LATER);
+            } catch (ClusterException diskFull) {
+                // A disk that is too full for anything else still takes deletions.
+                store.write(batch, Datastore.Durability.LATER);
+            }
             size -= removed.size();
         }
         return removed;
     }
 
-    private boolean stageRemoval(WriteBatch batch, Cid cid) {
-        byte[] value = store.get(Space.META, entryKey(cid));
-        if (value != null) {
-            batch.delete(Space.META, entryKey(cid));
-            batch.delete(Space.META, ageKey(ByteBuffer.wrap(value).getLong(), cid.bytes()));
-        }
-        return value != null;
+    private static void stageRemoval(WriteBatch batch, TrashEntry entry) {
+        batch.delete(Space.META, entryKey(entry.cid()));
+        batch.delete(Space.META, ageKey(entry.uptimeMillis(), entry.cid().bytes()));
+        TrashIndex.delete(batch, entry);
     }
 
     private byte[] encode(TrashEntry entry) {

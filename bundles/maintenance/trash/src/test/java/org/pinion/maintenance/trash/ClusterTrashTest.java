@@ -21,12 +21,15 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.everywhere;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.on;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.peer;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
@@ -106,6 +110,58 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
         ClusterTrash.Page latest = cluster().latest(ALL, 1);
         assertThat(latest.pins()).extracting(found -> found.pin().cid()).containsExactly(cid(2));
         assertThat(latest.more()).isTrue();
+    }
+
+    private static Pin named(int number, String name) {
+        Pin pin = everywhere(number);
+        return pin.withOptions(pin.options().toBuilder().name(name).build());
+    }
+
+    @Test
+    void neitherAStartNorAPageReadsTheWholeTrash() {
+        IntStream.range(0, 700).forEach(number -> trash(first, named(number, "pin " + number)));
+        first.trash.close();
+        first.rowsScanned = 0;
+        first.startTrash(TrashPeer.RETENTION);
+
+        assertThat(first.figure("pinion_trash_pins")).isEqualTo(700);
+        assertThat(cluster().latest(ALL, 2).pins())
+                .extracting(found -> found.pin().cid())
+                .containsExactly(cid(699), cid(698));
+        assertThat(cluster().latest(TrashFilter.named("pin 3"), 2).pins()).hasSize(1);
+        assertThat(first.rowsScanned).isLessThan(20);
+    }
+
+    @Test
+    void theIndexAgreesWithTheEntriesAfterRestartsAndRollbacks() {
+        Random random = new Random(1);
+        byte[] clock = "trash/clock".getBytes(StandardCharsets.US_ASCII);
+        trash(first, everywhere(0));
+        for (int change = 0; change < 200; change++) {
+            Pin pin = named(random.nextInt(20), "name " + random.nextInt(3));
+            switch (random.nextInt(8)) {
+                case 0 -> first.pin(pin);
+                case 1 -> advance(Duration.ofMinutes(20));
+                case 2 -> {
+                    first.trash.close();
+                    if (random.nextBoolean()) {
+                        first.write(batch -> TrashIndex.deleteAll(batch.put(
+                                Space.META,
+                                clock,
+                                Arrays.copyOf(first.world.store.get(Space.META, clock), Long.BYTES))));
+                    }
+                    first.startTrash(TrashPeer.RETENTION);
+                }
+                default -> trash(first, pin);
+            }
+            for (TrashFilter filter : List.of(ALL, TrashFilter.named("name 1"))) {
+                assertThat(cluster().latest(filter, 100).pins())
+                        .containsExactlyInAnyOrderElementsOf(
+                                cluster().page(filter, null).pins());
+            }
+            assertThat(first.figure("pinion_trash_pins"))
+                    .isEqualTo(cluster().page(ALL, null).pins().size());
+        }
     }
 
     @Test

@@ -61,6 +61,8 @@ final class TrashPeer {
     /** Whether the datastore refuses everything but deletions. */
     boolean diskFull;
 
+    long rowsScanned;
+
     RepoStat repo = new RepoStat(0, 1000);
 
     TrashPeer() {
@@ -108,7 +110,13 @@ final class TrashPeer {
                                     .changes().stream().anyMatch(change -> change.value() != null)) {
                         throw new ClusterException(ErrorCode.STORAGE, "disk full");
                     }
-                    return method.invoke(world.store, arguments);
+                    Object result = method.invoke(world.store, arguments);
+                    return result instanceof Cursor<?> rows
+                            ? rows.map(row -> {
+                                rowsScanned++;
+                                return row;
+                            })
+                            : result;
                 });
     }
 

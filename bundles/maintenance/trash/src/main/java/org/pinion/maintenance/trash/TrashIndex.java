@@ -1,0 +1,86 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.maintenance.trash;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.TrashProtocol;
+
+/**
+ * Encodes the rows that order the entries of the trash by the time of their unpin, the latest first. A row can outlive its entry under an
+ * earlier release, so readers compare the two.
+ *
+ * <pre>
+ * META  "trash/n/" 4 bytes 0               8 bytes descending wall clock | CID    empty; every entry
+ * META  "trash/n/" 4 bytes odd name hash   8 bytes descending wall clock | CID    empty; every entry with a name
+ * </pre>
+ */
+final class TrashIndex {
+    private static final byte[] PREFIX = "trash/n/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] END = "trash/n0".getBytes(StandardCharsets.US_ASCII);
+    private static final int TIME_AT = PREFIX.length + Integer.BYTES;
+    private static final byte[] BEHIND_CIDS = {-1};
+
+    private TrashIndex() {}
+
+    static void put(WriteBatch batch, TrashEntry entry) {
+        keys(entry).forEach(key -> batch.put(Space.META, key, new byte[0]));
+    }
+
+    static void delete(WriteBatch batch, TrashEntry entry) {
+        keys(entry).forEach(key -> batch.delete(Space.META, key));
+    }
+
+    static void deleteAll(WriteBatch batch) {
+        batch.deleteRange(Space.META, PREFIX, END);
+    }
+
+    /** The unpins that may match a filter, the latest first. */
+    static Cursor<TrashProtocol.Match> scan(Datastore store, TrashFilter filter) {
+        if (filter.sinceMillis() > filter.untilMillis()) {
+            return Cursor.empty();
+        }
+        String name = filter.wholeName() ? filter.name() : "";
+        return store.scan(
+                        Space.META,
+                        key(name, filter.untilMillis(), new byte[0]),
+                        key(name, filter.sinceMillis(), BEHIND_CIDS))
+                .map(row -> {
+                    ByteBuffer in = ByteBuffer.wrap(row.key()).position(TIME_AT);
+                    long millis = in.getLong() ^ Long.MAX_VALUE;
+                    return new TrashProtocol.Match(Cid.read(in), millis);
+                });
+    }
+
+    private static Stream<byte[]> keys(TrashEntry entry) {
+        return Stream.of("", entry.pin().options().name())
+                .distinct()
+                .map(name -> key(name, entry.unpinnedMillis(), entry.cid().bytes()));
+    }
+
+    private static byte[] key(String name, long millis, byte[] cid) {
+        return ByteBuffer.allocate(TIME_AT + Long.BYTES + cid.length)
+                .put(PREFIX)
+                .putInt(name.isEmpty() ? 0 : (name.hashCode() << 1) | 1)
+                .putLong(millis ^ Long.MAX_VALUE)
+                .put(cid)
+                .array();
+    }
+}
