@@ -41,6 +41,9 @@ public final class Salvage {
 
     private static final byte[] OWN_END = "store0".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] INDEX_VERSION = "state/indexes".getBytes(StandardCharsets.US_ASCII);
+    /** The row of {@code NODE} without which the embedded node rebuilds the index of its pins. */
+    private static final byte[] NODE_INDEX_STATE = {'m'};
+
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Datastore source;
@@ -90,6 +93,9 @@ public final class Salvage {
             if (incomplete.contains(space) && (keepsPinSet || CONTENT.contains(space))) {
                 losses.add(space + " is incomplete; " + copier.rows + " rows were kept");
             }
+        }
+        if (incomplete.contains(Space.NODE)) {
+            target.write(new WriteBatch().delete(Space.NODE, NODE_INDEX_STATE), Durability.UNLOGGED);
         }
         if (ownRowsIncomplete) {
             losses.add("the store's own rows, such as the index of packed blocks, are incomplete");

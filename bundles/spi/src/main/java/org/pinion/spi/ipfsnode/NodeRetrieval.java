@@ -44,12 +44,13 @@ public interface NodeRetrieval {
     boolean isConnectedMember(PeerId node);
 
     /**
-     * Searches the node's pins for one that contains a stored block. A raw CID matches the block under any codec. Blocks on the
-     * disk.
+     * Looks up a pin of the node that contains a block. A raw CID matches the block under any codec. A CID that contains its block is
+     * not indexed. Blocks on the disk.
      *
-     * @param candidates selects the pins to search, by their roots
-     * @param limit how long the search may take
-     * @return the root of such a pin; empty if there is none, or none was found in time
+     * @param candidates selects among the pins that contain the block, by their roots
+     * @param limit how long the lookup may take
+     * @return the root of such a pin; empty if there is none
+     * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} if that is unknown, for example while the index is being built
      */
     Optional<Cid> findPin(Cid block, Predicate<Cid> candidates, Duration limit);
 }

@@ -30,7 +30,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
@@ -83,7 +82,6 @@ import org.pinion.spi.health.Reach;
 import org.pinion.spi.health.ReachSource;
 import org.pinion.spi.informer.InformerTicks;
 import org.pinion.spi.informer.InformerTrigger;
-import org.pinion.spi.ipfsconnector.BlockCounts;
 import org.pinion.spi.ipfsconnector.BlocksMadeHere;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
@@ -98,6 +96,7 @@ import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.NodeNetwork;
+import org.pinion.spi.ipfsnode.NodePinIndex;
 import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.ipfsnode.NodeRouting;
@@ -157,7 +156,6 @@ public final class EmbeddedIpfs
 
     private static final int PIN_THREADS = 64;
     private static final int WAITING_PINS = 100_000;
-    private static final int PUT_THREADS = 64;
     private static final int READ_THREADS = 8;
     private static final int WAITING_READS = 1024;
 
@@ -169,7 +167,8 @@ public final class EmbeddedIpfs
     private final LastingProblem unreachable;
     private final Workers pinners;
     private final PinBatcher batcher;
-    private final Workers putters;
+    private final BlockIntake intake;
+    private final PinIndexService index;
     private final Workers readers;
     private final PeeringJob peering;
     private final PushService push;
@@ -184,7 +183,6 @@ public final class EmbeddedIpfs
     private final Cancellable localPins;
     private final UnreplicatedPins unreplicated;
     private volatile boolean isOpen;
-    private final BlockCounts counts = new BlockCounts();
 
     /**
      * Opens the node's libp2p host.
@@ -237,17 +235,18 @@ public final class EmbeddedIpfs
                 this::pinnerOrNull,
                 guards,
                 sizes);
-        // no queue, because adds that wait for each other at several peers would deadlock
-        putters = executors.workers("ipfsconnector.embedded.put", PUT_THREADS, 0);
+        intake = new BlockIntake(repos, network, ticks, executors);
+        index = new PinIndexService(repos, parts, executors);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
         routes = new NodeRoutingService(
                 network.routing(), settings.announcements(), this::repoOrNull, network::denylist, parts, executors);
         repairs = new DamageJobs(this::repoOrNull, parts, executors);
-        push = new PushService(network, verified -> store(verified, true), executors);
+        push = new PushService(network, verified -> intake.store(verified, true), executors);
         gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network, ticks), parts, executors);
         LocalPins local = new LocalPinService(repos, pin -> pinAlone(pin, true, new CompletableFuture<>()));
         unreplicated = new UnreplicatedPins(local, parts, executors);
         isOpen = true;
+        parts.provide(NodePinIndex.class, index);
         localPins = parts.provide(LocalPins.class, local);
         retrieval = parts.provide(
                 NodeRetrieval.class, new RetrievalService(network, repos, settings.pinTimeout(), executors));
@@ -260,12 +259,13 @@ public final class EmbeddedIpfs
     void close() {
         retrieval.cancel();
         localPins.cancel();
+        index.close();
         repos.close();
         gc.close();
         repairs.close();
         batcher.close();
         pinners.close();
-        putters.close();
+        intake.close();
         readers.close();
         push.close();
         peering.close();
@@ -289,6 +289,7 @@ public final class EmbeddedIpfs
                 ticks,
                 routes.provider());
         repairs.resume();
+        index.maintain(storage);
         return storage;
     }
 
@@ -389,28 +390,7 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Void> putBlocks(Cursor<Block> blocks) {
-        return store(blocks, blocks instanceof BlocksMadeHere);
-    }
-
-    private CompletableFuture<Void> store(Cursor<Block> blocks, boolean isVerified) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        putters.call(IpfsNetwork.BUSY, result, () -> {
-            try (Cursor<Block> counted = counts.count(blocks.map(this::unblocked))) {
-                ticks.tick();
-                BlockWriter.write(counted, isVerified, repos.get().blocks(), result::isDone);
-            }
-            return null;
-        });
-        if (result.isCompletedExceptionally()) {
-            blocks.close();
-        }
-        result.whenComplete((none, failure) -> counts.ended(failure));
-        return result;
-    }
-
-    private Block unblocked(Block block) {
-        network.denylist().check(block.cid());
-        return block;
+        return intake.store(blocks, blocks instanceof BlocksMadeHere);
     }
 
     @Override
@@ -455,7 +435,7 @@ public final class EmbeddedIpfs
 
     @Override
     public List<Figure> figures() {
-        return counts.figures();
+        return intake.figures();
     }
 
     @Override
@@ -543,7 +523,7 @@ public final class EmbeddedIpfs
 
     @Override
     public void put(Iterable<Block> blocks, Keep keep) {
-        blocks.forEach(this::unblocked);
+        blocks.forEach(block -> network.denylist().check(block.cid()));
         repos.get().blocks().put(blocks, keep instanceof HeldBlocks kept ? kept : null);
     }
 

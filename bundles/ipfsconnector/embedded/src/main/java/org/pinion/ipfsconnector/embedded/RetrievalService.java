@@ -20,12 +20,14 @@ import java.util.function.Predicate;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.UnstoredFetches;
-import org.pinion.ipfsconnector.embedded.pinstore.PinSearch;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 
@@ -35,14 +37,14 @@ final class RetrievalService implements NodeRetrieval {
     private final CurrentRepo repos;
     private final Duration timeout;
     private final UnstoredFetches fetches;
-    private final PinSearch search;
+    private final Executors executors;
 
     RetrievalService(IpfsNetwork network, CurrentRepo repos, Duration timeout, Executors executors) {
         this.network = network;
         this.repos = repos;
         this.timeout = timeout;
         fetches = new UnstoredFetches(network, timeout);
-        search = new PinSearch(executors::nanoTime);
+        this.executors = executors;
     }
 
     @Override
@@ -68,6 +70,29 @@ final class RetrievalService implements NodeRetrieval {
     @Override
     public Optional<Cid> findPin(Cid block, Predicate<Cid> candidates, Duration limit) {
         NodeRepo repo = repos.get();
-        return search.find(repo.blocks(), repo.pins(), block, candidates, limit);
+        long began = executors.nanoTime();
+        // Both are read first, because the build or the pin may end during the lookup.
+        boolean complete = repo.pins().index().isComplete();
+        boolean pinning = repo.pinner().mayBePinning(block);
+        Optional<Root> found = repo.pins().index().findPin(block, root -> {
+            if (executors.nanoTime() - began > limit.toNanos()) {
+                throw unknown(block, "the lookup took longer than " + limit.toMillis() + " ms");
+            }
+            return candidates.test(root.cid());
+        });
+        if (found.isEmpty() && pinning) {
+            throw unknown(block, "a pin is still being made");
+        }
+        if (found.isEmpty() && !complete && repo.blocks().recordedEntry(block.multihash()) != null) {
+            throw unknown(block, "the job ipfs.index has not indexed all pins");
+        }
+        return found.map(Root::cid);
+    }
+
+    private static ClusterException unknown(Cid block, String reason) {
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE,
+                "the IPFS node cannot tell whether a pin contains " + block + ", because " + reason
+                        + "; try again later");
     }
 }

@@ -262,7 +262,6 @@ class EmbeddedIpfsTest {
                 .mapToLong(block -> block.data().length)
                 .sum();
         assertThat(node.ipfs.stat().join().repoBytes()).isEqualTo(all - looseBytes);
-        assertThat(node.memory().rows('m')).isZero();
     }
 
     /** Without what lingers after a stream of blocks. */

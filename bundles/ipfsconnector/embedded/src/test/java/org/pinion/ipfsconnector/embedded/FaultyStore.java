@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
@@ -68,7 +70,7 @@ public final class FaultyStore extends ForwardingDatastore {
                 new WriteBatch().delete(Space.NODE, NodeRows.block(block.cid().multihash())), Durability.SYNC);
     }
 
-    void corrupt(Space space, byte[] key) {
+    public void corrupt(Space space, byte[] key) {
         corrupt.add(List.of(space, ByteBuffer.wrap(key)));
     }
 

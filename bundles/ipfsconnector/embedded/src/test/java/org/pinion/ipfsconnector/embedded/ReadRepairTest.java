@@ -265,16 +265,29 @@ class ReadRepairTest {
         List<Block> garbage = addGarbage();
         store.damage(inner(), Fault.CHECKSUM_FAILS);
 
+        assertThat(node.collect()).hasSameSizeAs(garbage).doesNotContainNull();
+
+        assertThat(file).filteredOn(block -> !node.ipfs.contains(block.cid())).containsExactly(inner());
+        assertThatThrownBy(() -> node.ipfs.remove(leaf(0).cid())).hasMessageContaining("pin");
+        assertThat(status(root)).isEqualTo(IpfsPinStatus.UNPINNED);
+    }
+
+    @Test
+    void aCollectionRemovesNothingIfLinksWereLostBeforeTheirPinWasIndexed() throws Exception {
+        List<Block> garbage = addGarbage();
+        store.damage(inner(), Fault.CHECKSUM_FAILS);
+        TestStores.startEarlierRelease(store);
+        restart();
+
         try (Cursor<Removed> run = node.ipfs.collectGarbage()) {
             assertThat(run.next().error())
                     .contains(root.toString(), inner().cid().toString());
             assertThat(run.next()).isNull();
         }
 
-        assertThat(file).filteredOn(block -> !node.ipfs.contains(block.cid())).containsExactly(inner());
         assertThatThrownBy(() -> node.ipfs.remove(leaf(0).cid())).hasMessageContaining("was kept");
-        assertThat(status(root)).isEqualTo(IpfsPinStatus.UNPINNED);
         assertThat(node.hasAll(garbage)).isTrue();
+        assertThatThrownBy(() -> node.findPin(leaf(0).cid())).hasMessageContaining("cannot tell");
     }
 
     @Test

@@ -14,9 +14,11 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.pinion.config.TestSection;
 import org.pinion.exec.ExecutorsComponent;
@@ -33,6 +35,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsnode.NodeRetrieval;
 
 /** A node on a network in memory. */
 public final class TestNode implements AutoCloseable {
@@ -109,6 +112,10 @@ public final class TestNode implements AutoCloseable {
             }
         }
         return removed;
+    }
+
+    Optional<Cid> findPin(Cid block) {
+        return services.part(NodeRetrieval.class).get().findPin(block, root -> true, Duration.ofMinutes(1));
     }
 
     public boolean hasAll(List<Block> blocks) {

@@ -28,6 +28,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
 
 /** The storage classes of a node without its network. */
 public final class TestStores {
@@ -58,5 +60,12 @@ public final class TestStores {
             }
         }
         return removed;
+    }
+
+    /** Deletes the rows that an earlier release deletes when it starts. */
+    public static void startEarlierRelease(Datastore store) {
+        store.write(
+                new WriteBatch().deleteRange(Space.NODE, new byte[] {'m'}, new byte[] {'n'}),
+                Datastore.Durability.LATER);
     }
 }

@@ -92,9 +92,7 @@ public final class Blockstore {
         pendingPins = new PendingPinHolds(datastore, nanoTime, lock, garbage);
 
         datastore.write(
-                new WriteBatch()
-                        .deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT))
-                        .deleteRange(Space.NODE, NodeRows.from(NodeRows.MARK), NodeRows.to(NodeRows.MARK)),
+                new WriteBatch().deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT)),
                 Durability.LATER);
         totals = new BlockTotals(datastore, UnsyncedBlockRows.drop(datastore, StoredTotals.load(datastore)));
         remover = new BlockRemover(this, lock, reader, totals);

@@ -69,6 +69,16 @@ public final class GcHolds {
         }
     }
 
+    /** Whether a running add or pin has reached a block. */
+    public boolean isHeld(Cid cid) {
+        lock.lock();
+        try {
+            return openHolds.stream().anyMatch(held -> held.contains(cid.toV1(), datastore));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether no add or pin is running. Called under the lock. */
     boolean isEmpty() {
         return openHolds.isEmpty();

@@ -49,9 +49,13 @@ public final class HeldBlocks implements Keep {
         this.id = id;
     }
 
+    boolean contains(Cid v1, Datastore datastore) {
+        return recent.contains(v1) || (spilled && datastore.contains(Space.NODE, NodeRows.kept(id, v1)));
+    }
+
     /** Adds a block and returns whether it is new. */
     boolean add(Cid v1, Datastore datastore) {
-        if (recent.contains(v1) || (spilled && datastore.contains(Space.NODE, NodeRows.kept(id, v1)))) {
+        if (contains(v1, datastore)) {
             return false;
         }
         recent.add(v1);

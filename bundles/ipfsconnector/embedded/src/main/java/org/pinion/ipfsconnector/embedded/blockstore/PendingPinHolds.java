@@ -49,6 +49,7 @@ public final class PendingPinHolds {
     private static final long NEXT_STREAM_NANOS = 300_000_000_000L;
 
     private static final long NONE = Long.MIN_VALUE;
+    private static final long NUMBERS_PER_BOUND = 1 << 20;
 
     private final Datastore datastore;
     private final LongSupplier nanoTime;
@@ -59,6 +60,7 @@ public final class PendingPinHolds {
 
     private final List<AddGroup> adds = new ArrayList<>();
     private long lastAdd;
+    private long storedBound;
     private long expiredUpTo;
 
     /** A group of adds: the highest add number, when the first of them ended, and when they expire. */
@@ -70,15 +72,31 @@ public final class PendingPinHolds {
         this.nanoTime = nanoTime;
         this.lock = lock;
         this.garbage = garbage;
-        try (Cursor<Row> rows = rows()) {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
-                lastAdd = Math.max(lastAdd, ByteBuffer.wrap(row.value()).getLong());
-            }
-        }
+        lastAdd = highestNumber();
         if (lastAdd > 0) {
             long now = nanoTime.getAsLong();
             adds.add(new AddGroup(lastAdd, now, now + MAX_HOLD_NANOS));
         }
+    }
+
+    /** Prefers the stored bound, because a scan passes the tombstone of every block that was added lately. */
+    private long highestNumber() {
+        try {
+            byte[] bound = datastore.get(Space.NODE, NodeRows.ADD_BOUND);
+            return bound == null ? scanHighestNumber() : ByteBuffer.wrap(bound).getLong();
+        } catch (CorruptDataException corrupt) {
+            return scanHighestNumber();
+        }
+    }
+
+    private long scanHighestNumber() {
+        long highest = 0;
+        try (Cursor<Row> rows = rows()) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                highest = Math.max(highest, ByteBuffer.wrap(row.value()).getLong());
+            }
+        }
+        return highest;
     }
 
     private Cursor<Row> rows() {
@@ -148,7 +166,15 @@ public final class PendingPinHolds {
     private void write(WriteBatch batch) {
         lock.lock();
         try {
+            long bound = lastAdd > storedBound ? lastAdd + NUMBERS_PER_BOUND : storedBound;
+            if (bound != storedBound) {
+                batch.put(
+                        Space.NODE,
+                        NodeRows.ADD_BOUND,
+                        ByteBuffer.allocate(Long.BYTES).putLong(bound).array());
+            }
             datastore.write(batch, Durability.LATER);
+            storedBound = bound;
         } finally {
             lock.unlock();
         }

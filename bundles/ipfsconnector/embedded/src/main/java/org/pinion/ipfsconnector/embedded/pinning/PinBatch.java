@@ -144,8 +144,9 @@ final class PinBatch {
     private void write(@Nullable SizeRecorder sizes) {
         // a concurrent add may have stored some of the blocks without syncing them
         blocks.syncUnlogged();
-        List<PinStore.Root> roots = new ArrayList<>();
-        walked.forEach(one -> roots.add(new PinStore.Root(one.request.pin.cid(), one.request.pin.maxDepth())));
+        Map<PinStore.Root, HeldBlocks> roots = new LinkedHashMap<>();
+        walked.forEach(
+                one -> roots.put(new PinStore.Root(one.request.pin.cid(), one.request.pin.maxDepth()), one.held));
         Set<Cid> written = pins.putNew(
                 roots,
                 cid -> Objects.requireNonNull(requests.get(cid)).result.isDone()

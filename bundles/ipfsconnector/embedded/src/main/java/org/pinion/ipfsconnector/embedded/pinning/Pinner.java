@@ -156,7 +156,7 @@ public final class Pinner {
             }
             // a concurrent add may have stored some of the blocks without syncing them
             blocks.syncUnlogged();
-            if (!isNew || pins.put(cid, deep, result::isDone)) {
+            if (!isNew || pins.put(cid, deep, held, result::isDone)) {
                 blocks.damage().pinAdded(epoch);
                 LOG.debug("pinned cid={} depth={}", cid, deep);
                 blocks.pendingPins().pinned(cid, held);
@@ -231,6 +231,12 @@ public final class Pinner {
     public Duration waits(Cid cid) {
         PinWalk walk = running.get(cid);
         return walk == null ? Duration.ZERO : walk.waits();
+    }
+
+    /** Whether a pin that is still being made may contain a block. */
+    public boolean mayBePinning(Cid block) {
+        return !running.isEmpty()
+                && (blocks.holds().isHeld(block) || blocks.pendingPins().isPending(block));
     }
 
     /** The bytes that each running pin has reached so far. */

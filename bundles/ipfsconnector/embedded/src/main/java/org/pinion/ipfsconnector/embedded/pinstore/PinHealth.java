@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +37,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.ipfsnode.NodePinIndex.Totals;
 
 /** Decides which pins count as complete, and records the findings of scans. Thread-safe; methods block on disk I/O. */
 public final class PinHealth {
@@ -44,6 +47,7 @@ public final class PinHealth {
     private static final int MAX_STATUS_BLOCKS = 20_000;
 
     private static final int MAX_REPORTED_PINS = 10;
+    private static final int MAX_SUBTRACTED_PINS = 10_000;
 
     private final Blockstore blocks;
     private final PinStore pins;
@@ -80,6 +84,19 @@ public final class PinHealth {
         return pins.list(kinds).filter(pin -> !damage.hasPin(pin.cid()));
     }
 
+    /** The totals of the pins that are not known to be damaged; empty if they are unknown. */
+    public Optional<Totals> totals() {
+        Totals damaged = PinTally.ZERO;
+        for (Cid root = damage.pinAfter(null); root != null; root = damage.pinAfter(root)) {
+            damaged = PinTally.plus(damaged, PinTally.of(root, pins.depth(root)));
+            if (damaged.pins() > MAX_SUBTRACTED_PINS) {
+                return Optional.empty();
+            }
+        }
+        Totals omitted = damaged;
+        return pins.tally().get().map(all -> PinTally.minus(all, omitted));
+    }
+
     /** Whether a pin needs repair. It is walked if it is {@code suspect} or if damage is unlocated. */
     public boolean isDamaged(Cid cid, boolean suspect) {
         return isDamaged(cid, suspect, Long.MAX_VALUE);
@@ -114,7 +131,8 @@ public final class PinHealth {
         return !result.damaged().isEmpty();
     }
 
-    private PinScan.Result scan(PinScan scan, Root root) {
+    /** Walks a pin and records its defects. */
+    public PinScan.Result scan(PinScan scan, Root root) {
         PinScan.Result result = scan.scan(root);
         if (!result.damaged().isEmpty()) {
             ifStillPinned(root, () -> damage.addPin(root.cid(), result.damaged().get(0)));
@@ -146,13 +164,39 @@ public final class PinHealth {
     /** Walks every pin and records its defects; returns false if pin records were unreadable. */
     public boolean scanAll(PinScan scan, BiConsumer<Root, PinScan.Result> results) {
         AtomicBoolean unreadable = new AtomicBoolean();
-        pins.list(() -> unreadable.set(true)).forEach(root -> results.accept(root, scan(scan, root)));
+        pins.list(() -> unreadable.set(true)).forEach(root -> results.accept(root, scanBelowDamage(scan, root)));
         if (!unreadable.get()) {
             unreadableSince = null;
         } else if (unreadableSince == null) {
             unreadableSince = clock.instant();
         }
         return !unreadable.get();
+    }
+
+    /** Takes the blocks below an unreadable one from the pin's list, which was completed atomically with the pin. */
+    private PinScan.Result scanBelowDamage(PinScan scan, Root root) {
+        PinScan.Result result = scan(scan, root);
+        boolean isListed = result.opaque() != null
+                && result.codecFault() == null
+                && pins.index().forEachBlock(root.cid(), scan.visitor());
+        return isListed ? new PinScan.Result(result.damaged(), null, result.oddity(), null) : result;
+    }
+
+    /** Records the pins of all damaged blocks by looking them up. Returns false if there may be others, which {@link #scanAll} finds. */
+    public boolean locateDamage() {
+        AtomicBoolean complete = new AtomicBoolean(true);
+        damage.forEachBlock(hash -> {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new CancellationException();
+            }
+            if (!pins.index()
+                    .forEachPin(
+                            hash,
+                            root -> ifStillPinned(root, () -> damage.addPin(root.cid(), Cid.v1(Cid.RAW, hash))))) {
+                complete.set(false);
+            }
+        });
+        return complete.get();
     }
 
     /** Records that a check that began in the given {@link org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry#epoch} read every block of the pin. */

@@ -100,6 +100,10 @@ public final class PinScan {
         return this;
     }
 
+    Consumer<Cid> visitor() {
+        return visitor;
+    }
+
     public Result scan(Root root) {
         damaged.clear();
         opaque = null;

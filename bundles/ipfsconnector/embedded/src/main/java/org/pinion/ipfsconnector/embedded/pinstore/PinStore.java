@@ -15,16 +15,15 @@ package org.pinion.ipfsconnector.embedded.pinstore;
 
 import java.util.BitSet;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
+import org.pinion.ipfsconnector.embedded.pinstore.NodeIndexRows.ListHead;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipld.multiformats.Cid;
@@ -39,6 +38,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.ipfsnode.NodePinIndex.Totals;
 
 /**
  * Stores the node's pin records. A CID has at most one, and a new one replaces it. Thread-safe; methods block on disk
@@ -48,16 +48,18 @@ public final class PinStore {
     /** The depth of a recursive pin. */
     public static final int ALL = -1;
 
-    private static final int STRIPES = 64;
-
     private final Datastore datastore;
     private final Runnable onRelease;
-    private final Lock[] stripes = new Lock[STRIPES];
+    private final PinLocks locks = new PinLocks();
+    private final BlockLists lists;
+    private final BlockIndex index;
+    private final PinTally tally;
 
     /** Pins that are written but not yet durable, each with a token of its write. */
     private final Map<Cid, Object> unsynced = new ConcurrentHashMap<>();
 
     private volatile boolean mayHaveLocalPins;
+    private volatile Runnable indexListener = () -> {};
 
     public PinStore(Datastore datastore) {
         this(datastore, () -> {});
@@ -67,10 +69,32 @@ public final class PinStore {
     public PinStore(Datastore datastore, Runnable onRelease) {
         this.datastore = datastore;
         this.onRelease = onRelease;
-        for (int i = 0; i < STRIPES; i++) {
-            stripes[i] = new ReentrantLock();
-        }
+        lists = new BlockLists(datastore, () -> indexListener.run());
+        index = new BlockIndex(datastore, lists);
+        tally = new PinTally(datastore, locks, () -> indexListener.run());
         mayHaveLocalPins = !localRoots().take(1).isEmpty();
+    }
+
+    public BlockIndex index() {
+        return index;
+    }
+
+    BlockLists lists() {
+        return lists;
+    }
+
+    PinTally tally() {
+        return tally;
+    }
+
+    /** Sets the listener that runs when a {@link PinIndexer} has work. It must not block. */
+    void onIndexWork(Runnable listener) {
+        indexListener = listener;
+    }
+
+    /** Rejects further changes, because the totals of a successor would miss them. */
+    public void close() {
+        locks.close();
     }
 
     /** Returns the depth of a pin ({@link #ALL}, or 0 for the root only), or null if the CID is not pinned. */
@@ -88,6 +112,7 @@ public final class PinStore {
         try {
             return datastore.get(Space.NODE, key);
         } catch (CorruptDataException corrupt) {
+            tally.invalidate();
             return null;
         }
     }
@@ -104,25 +129,18 @@ public final class PinStore {
     /** Returns what to run once a sync that begins after this call has succeeded. */
     public Runnable beforeSync(Cid cid) {
         // the lock waits for a write in progress
-        Lock stripe = stripe(cid);
-        stripe.lock();
-        try {
+        return locks.<Runnable>call(cid, () -> {
             Object token = unsynced.get(cid);
             return token == null ? () -> {} : () -> unsynced.remove(cid, token);
-        } finally {
-            stripe.unlock();
-        }
+        });
     }
 
     /** Runs an action while the pin of a CID cannot change. */
     void locked(Cid cid, Runnable action) {
-        Lock stripe = stripe(cid);
-        stripe.lock();
-        try {
+        locks.call(cid, () -> {
             action.run();
-        } finally {
-            stripe.unlock();
-        }
+            return true;
+        });
     }
 
     /** Returns the status of a CID for a pin of the given depth. A recursive pin does not count as a direct one. */
@@ -142,69 +160,94 @@ public final class PinStore {
      * Writes a pin unless it was cancelled; it becomes durable with the datastore's next sync. It is serialized with
      * removals of the same CID.
      */
-    public boolean put(Cid cid, int depth, BooleanSupplier cancelled) {
-        Lock stripe = stripe(cid);
-        stripe.lock();
-        try {
-            if (cancelled.getAsBoolean()) {
-                return false;
-            }
-            byte[] replaced = row(cid);
-            if (replaced != null && depth >= 0 && Objects.equals(localDepth(cid), ALL)) {
-                throw new ClusterException(
-                        ErrorCode.FORBIDDEN,
-                        cid
-                                + " is pinned recursively through the Kubo RPC API; pin it recursively in the cluster, or remove that pin");
-            }
-            byte[] value = NodeRows.pinned(Math.max(depth, ALL), replaced == null ? "" : NodeRows.name(replaced));
-            Object earlier = unsynced.put(cid, new Object());
-            try {
-                datastore.write(
-                        new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), value), Durability.LATER);
-            } catch (ClusterException refused) {
-                if (earlier == null) {
-                    unsynced.remove(cid);
-                }
-                throw refused;
-            }
-            if (replaced != null) {
-                onRelease.run();
-            }
-            return true;
-        } finally {
-            stripe.unlock();
+    public boolean put(Cid cid, int depth, HeldBlocks reached, BooleanSupplier cancelled) {
+        Root root = new Root(cid, Math.max(depth, ALL));
+        if (cancelled.getAsBoolean()) {
+            return false;
+        }
+        try (BlockLists.Draft list = lists.draft(root, Purpose.RECORDS)) {
+            reached.forEach(datastore, some -> some.forEach(list::add));
+            return locks.call(cid, () -> !cancelled.getAsBoolean() && write(root, list));
         }
     }
 
-    /**
-     * Like {@link #put} for several CIDs, in one write. It skips those that have a pin, and returns the others.
-     */
-    public Set<Cid> putNew(List<Root> roots, Predicate<Cid> cancelled) {
-        // Every other method holds one stripe at a time, and this one takes them in order.
-        BitSet needed = new BitSet(STRIPES);
-        roots.forEach(root -> needed.set(stripeIndex(root.cid())));
-        needed.stream().forEach(index -> stripes[index].lock());
-        Set<Cid> written = new HashSet<>();
-        try {
-            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-            for (Root root : roots) {
-                Cid cid = root.cid();
-                if (!cancelled.test(cid) && row(cid) == null) {
-                    batch.put(Space.NODE, NodeRows.pin(cid), NodeRows.pinned(Math.max(root.depth(), ALL), ""));
-                    unsynced.put(cid, new Object());
-                    written.add(cid);
-                }
-            }
-            if (!batch.isEmpty()) {
-                datastore.write(batch, Durability.LATER);
-            }
-            return written;
-        } catch (ClusterException refused) {
-            written.forEach(unsynced::remove);
-            throw refused;
-        } finally {
-            needed.stream().forEach(index -> stripes[index].unlock());
+    /** The same for a pin that was not walked. Its blocks are indexed in the background. */
+    public boolean put(Cid cid, int depth, BooleanSupplier cancelled) {
+        return locks.call(cid, () -> !cancelled.getAsBoolean() && write(new Root(cid, Math.max(depth, ALL)), null));
+    }
+
+    private boolean write(Root root, BlockLists.@Nullable Draft list) {
+        Cid cid = root.cid();
+        byte[] replaced = row(cid);
+        if (replaced != null && root.depth() >= 0 && Objects.equals(localDepth(cid), ALL)) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    cid
+                            + " is pinned recursively through the Kubo RPC API; pin it recursively in the cluster, or remove that pin");
         }
+        byte[] value = NodeRows.pinned(root.depth(), replaced == null ? "" : NodeRows.name(replaced));
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), value);
+        ListHead former = replaced == null ? null : lists.head(cid);
+        if (former != null) {
+            lists.stageRemoval(batch, cid, former);
+        }
+        index.stageUnlisted(batch, cid, list == null);
+        if (list != null) {
+            list.stage(batch);
+        }
+        Totals change = PinTally.minus(
+                PinTally.of(cid, root.depth()), PinTally.of(cid, replaced == null ? null : NodeRows.depth(replaced)));
+        Object earlier = unsynced.put(cid, new Object());
+        try {
+            tally.write(batch, PinLocks.stripeOf(cid), change, Durability.LATER);
+        } catch (ClusterException refused) {
+            if (earlier == null) {
+                unsynced.remove(cid);
+            }
+            throw refused;
+        }
+        if (replaced != null) {
+            onRelease.run();
+        }
+        if (list == null || former != null) {
+            indexListener.run();
+        }
+        return true;
+    }
+
+    /**
+     * Like {@link #put} for several pins of fewer than 1,024 blocks each, in one write. It skips the CIDs that have a pin, and returns the others.
+     */
+    public Set<Cid> putNew(Map<Root, HeldBlocks> roots, Predicate<Cid> cancelled) {
+        BitSet needed = new BitSet(PinLocks.STRIPES);
+        roots.keySet().forEach(root -> needed.set(PinLocks.stripeOf(root.cid())));
+        return locks.call(needed, () -> {
+            Set<Cid> written = new HashSet<>();
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+            Totals change = PinTally.ZERO;
+            try {
+                for (Map.Entry<Root, HeldBlocks> pin : roots.entrySet()) {
+                    Cid cid = pin.getKey().cid();
+                    int depth = Math.max(pin.getKey().depth(), ALL);
+                    if (!cancelled.test(cid) && row(cid) == null) {
+                        batch.put(Space.NODE, NodeRows.pin(cid), NodeRows.pinned(depth, ""));
+                        BlockLists.Draft list = lists.draft(new Root(cid, depth), Purpose.RECORDS);
+                        pin.getValue().forEach(datastore, some -> some.forEach(list::add));
+                        list.stage(batch);
+                        change = PinTally.plus(change, PinTally.of(cid, depth));
+                        unsynced.put(cid, new Object());
+                        written.add(cid);
+                    }
+                }
+                if (!batch.isEmpty()) {
+                    tally.write(batch, needed.nextSetBit(0), change, Durability.LATER);
+                }
+                return written;
+            } catch (ClusterException refused) {
+                written.forEach(unsynced::remove);
+                throw refused;
+            }
+        });
     }
 
     /** The name of a pin; empty if it has none. */
@@ -215,25 +258,19 @@ public final class PinStore {
 
     /** Sets the name of a pin, if it exists. The name is kept when the pin is written again. */
     public void rename(Cid cid, String name) {
-        Lock stripe = stripe(cid);
-        stripe.lock();
-        try {
+        locked(cid, () -> {
             byte[] value = row(cid);
             if (value != null && !NodeRows.name(value).equals(name)) {
                 byte[] named = NodeRows.pinned(NodeRows.depth(value), name);
                 datastore.write(
                         new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.pin(cid), named), Durability.SYNC);
             }
-        } finally {
-            stripe.unlock();
-        }
+        });
     }
 
     /** Removes a pin, or reduces it to its local pin; does nothing if there is none. */
     public void remove(Cid cid) {
-        Lock stripe = stripe(cid);
-        stripe.lock();
-        try {
+        locked(cid, () -> {
             Integer local = localDepth(cid);
             if (local != null) {
                 if (local == 0) {
@@ -242,18 +279,30 @@ public final class PinStore {
                 }
                 return;
             }
-            byte[] key = NodeRows.pin(cid);
-            if (mayExist(key)) {
-                WriteBatch batch = new WriteBatch().delete(Space.NODE, key);
-                if (mayHaveLocalPins && mayExist(NodeRows.localPin(cid))) {
-                    batch.delete(Space.NODE, NodeRows.localPin(cid));
-                }
-                datastore.write(batch, Durability.SYNC);
+            Integer depth = depth(cid);
+            if (depth != null || mayExist(NodeRows.pin(cid))) {
+                delete(cid, depth);
                 onRelease.run();
             }
             unsynced.remove(cid);
-        } finally {
-            stripe.unlock();
+        });
+    }
+
+    private void delete(Cid cid, @Nullable Integer depth) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM).delete(Space.NODE, NodeRows.pin(cid));
+        if (mayHaveLocalPins && mayExist(NodeRows.localPin(cid))) {
+            batch.delete(Space.NODE, NodeRows.localPin(cid));
+        }
+        ListHead list = lists.head(cid);
+        if (list != null) {
+            lists.stageRemoval(batch, cid, list);
+        }
+        index.stageUnlisted(batch, cid, false);
+        boolean whole = tally.writeRemoval(batch, cid, depth);
+        if (list != null && !whole) {
+            lists.deletePages(list.id(), () -> {});
+        } else if (list != null && list.pages() > 0) {
+            indexListener.run();
         }
     }
 
@@ -304,14 +353,6 @@ public final class PinStore {
         }
     }
 
-    private Lock stripe(Cid cid) {
-        return stripes[stripeIndex(cid)];
-    }
-
-    private static int stripeIndex(Cid cid) {
-        return Math.floorMod(cid.hashCode(), STRIPES);
-    }
-
     /** All readable pins with their depths. */
     public Cursor<Root> list() {
         return list(() -> {});
@@ -319,11 +360,19 @@ public final class PinStore {
 
     /** Lists all readable pins, and runs {@code onUnreadable} for each corrupt row or range of rows. */
     Cursor<Root> list(Runnable onUnreadable) {
+        return list(null, onUnreadable);
+    }
+
+    /** The same for the pins that follow a CID, or for all if it is null. */
+    public Cursor<Root> list(@Nullable Cid after, Runnable onUnreadable) {
         return new ReadableRows<>(
                 datastore,
-                NodeRows.from(NodeRows.PIN),
+                after == null ? NodeRows.from(NodeRows.PIN) : NodeRows.after(NodeRows.pin(after)),
                 row -> new Root(NodeRows.cidOfPin(row.key()), NodeRows.depth(row.value())),
-                onUnreadable);
+                () -> {
+                    tally.invalidate();
+                    onUnreadable.run();
+                });
     }
 
     /** The pins of those kinds; each is durable when it is returned. */

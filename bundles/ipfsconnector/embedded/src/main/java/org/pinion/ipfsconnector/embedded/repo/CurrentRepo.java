@@ -48,6 +48,7 @@ public final class CurrentRepo {
         for (NodeRepo repo : opened.values()) {
             repo.blocks().close();
             repo.blocks().awaitWrites();
+            repo.pins().close();
         }
     }
 

@@ -36,7 +36,8 @@ import org.pinion.ipld.multiformats.Varint;
  * a &lt;multihash&gt;    = 8 bytes                    held until the pin of that add, or a later one, arrives
  * d &lt;multihash&gt;    =                            a block that is corrupt, or whose bytes are missing
  * x &lt;CID&gt;          =                            a pin with a corrupt or missing block
- * m &lt;multihash&gt;                                 marks of an earlier release's collection; deleted at the start
+ * m ...                                         the index of the pins; see NodeIndexRows
+ * m a              = 8 bytes                    no row a has a higher number
  * n &lt;place&gt;        = 0 multihash                a new key to provide; place: its SHA-256, the DHT key
  * r &lt;place&gt;        = 0 multihash                a key to reprovide in this round
  * t                = seconds paced strategy     when the round began, 8 bytes; 1 byte; text
@@ -50,7 +51,7 @@ public final class NodeRows {
     public static final byte LOCAL_PIN = 'l';
     public static final byte KEPT = 'k';
     public static final byte AWAITED = 'a';
-    public static final byte MARK = 'm';
+    public static final byte INDEX = 'm';
     public static final byte DAMAGED_BLOCK = 'd';
     public static final byte DAMAGED_PIN = 'x';
     public static final byte NEW_KEY = 'n';
@@ -58,6 +59,7 @@ public final class NodeRows {
     public static final byte DHT_RECORD = 'h';
     public static final byte[] STAT = {'s'};
     public static final byte[] ROUND = {'t'};
+    public static final byte[] ADD_BOUND = {INDEX, 'a'};
     public static final byte[] NOTHING = {};
 
     /** Hashing a smaller block costs no more than reading its checksum would. */

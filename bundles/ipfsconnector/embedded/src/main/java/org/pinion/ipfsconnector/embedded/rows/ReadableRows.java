@@ -34,7 +34,12 @@ public final class ReadableRows<T> implements Cursor<T> {
      * @param onSkip runs for each row, or range of rows, that cannot be read or decoded
      */
     public ReadableRows(Datastore datastore, byte[] from, Function<Row, T> decoder, Runnable onSkip) {
-        this.rows = datastore.scan(Space.NODE, from, NodeRows.to(from[0]));
+        this(datastore.scan(Space.NODE, from, NodeRows.to(from[0])), decoder, onSkip);
+    }
+
+    /** Reads a scan that the caller has started. */
+    public ReadableRows(Cursor<Row> rows, Function<Row, T> decoder, Runnable onSkip) {
+        this.rows = rows;
         this.decoder = decoder;
         this.onSkip = onSkip;
     }

@@ -1,0 +1,234 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.ipfsconnector.embedded.pinstore;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipfsconnector.embedded.pinstore.NodeIndexRows.ListHead;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+
+/** Looks up the pins that contain a block, and knows whether the index covers all pins. Thread-safe; methods block on disk I/O. */
+public final class BlockIndex {
+    private static final byte[] BUILT = {1};
+    private static final byte[] BUILDING = {0};
+
+    private final Datastore datastore;
+    private final BlockLists lists;
+    private volatile boolean built;
+    private volatile @Nullable Cid builtUpTo;
+    private volatile boolean mayHaveUnlisted;
+
+    /** Opens the index. Unless its rows are marked as valid, it deletes them all. */
+    BlockIndex(Datastore datastore, BlockLists lists) {
+        this.datastore = datastore;
+        this.lists = lists;
+        byte[] state = readState();
+        if (state == null) {
+            state = hasNoPins(datastore) ? BUILT : BUILDING;
+            reset(state);
+        }
+        built = state[0] == BUILT[0];
+        builtUpTo = state.length == 1 ? null : Cid.ofBytes(Arrays.copyOfRange(state, 1, state.length));
+        mayHaveUnlisted = hasUnlisted();
+    }
+
+    private byte @Nullable [] readState() {
+        try {
+            return datastore.get(Space.NODE, NodeIndexRows.STATE);
+        } catch (CorruptDataException corrupt) {
+            return null;
+        }
+    }
+
+    private static boolean hasNoPins(Datastore datastore) {
+        try {
+            return datastore
+                    .scan(Space.NODE, NodeRows.from(NodeRows.PIN), NodeRows.to(NodeRows.PIN))
+                    .take(1)
+                    .isEmpty();
+        } catch (CorruptDataException corrupt) {
+            return false;
+        }
+    }
+
+    private void reset(byte[] state) {
+        Supplier<WriteBatch> deletion = () -> new WriteBatch(Purpose.MAKING_ROOM)
+                .deleteRange(Space.NODE, NodeIndexRows.STATE, NodeRows.to(NodeRows.INDEX));
+        try {
+            WriteBatch batch = deletion.get().put(Space.NODE, NodeIndexRows.STATE, state);
+            datastore.write(Arrays.equals(state, BUILT) ? PinTally.stageEmpty(batch) : batch, Durability.LATER);
+        } catch (ClusterException diskFull) {
+            // The node must open so that it can free space. Without the row, the next start resets the index again.
+            datastore.write(deletion.get(), Durability.LATER);
+        }
+    }
+
+    /** Whether the build has passed every pin. Never blocks. */
+    boolean isBuilt() {
+        return built;
+    }
+
+    @Nullable
+    Cid builtUpTo() {
+        return builtUpTo;
+    }
+
+    /** Records that the build has passed a pin, or all pins if it is null. */
+    void saveProgress(@Nullable Cid upTo) {
+        byte[] state = upTo == null
+                ? BUILT
+                : ByteBuffer.allocate(1 + upTo.size())
+                        .put(BUILDING)
+                        .put(upTo.bytes())
+                        .array();
+        datastore.write(new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeIndexRows.STATE, state), Durability.LATER);
+        builtUpTo = upTo;
+        built = upTo == null;
+    }
+
+    /** Adds the change that records whether the blocks of a pin remain to be listed. */
+    void stageUnlisted(WriteBatch batch, Cid root, boolean isUnlisted) {
+        if (isUnlisted) {
+            mayHaveUnlisted = true;
+            batch.put(Space.NODE, NodeIndexRows.unlisted(root), NodeRows.NOTHING);
+        } else if (mayHaveUnlisted && mayBeUnlisted(root)) {
+            batch.delete(Space.NODE, NodeIndexRows.unlisted(root));
+        }
+    }
+
+    /** A deletion for every pin would leave tombstones in the range that {@link #isComplete} scans. */
+    private boolean mayBeUnlisted(Cid root) {
+        try {
+            return datastore.contains(Space.NODE, NodeIndexRows.unlisted(root));
+        } catch (CorruptDataException corrupt) {
+            return true;
+        }
+    }
+
+    /** The pins whose blocks could not be listed, because links were unreadable. */
+    Cursor<Cid> unlisted(Runnable onUnreadable) {
+        return NodeIndexRows.scan(datastore, NodeIndexRows.UNLISTED, onUnreadable)
+                .map(row -> NodeIndexRows.cidOfUnlisted(row.key()));
+    }
+
+    private boolean hasUnlisted() {
+        AtomicBoolean unreadable = new AtomicBoolean();
+        return !unlisted(() -> unreadable.set(true)).take(1).isEmpty() || unreadable.get();
+    }
+
+    /** Whether the index covers every pin. Ask before a lookup, because the build may end during it. */
+    public boolean isComplete() {
+        return built && !(mayHaveUnlisted && hasUnlisted());
+    }
+
+    /** Whether the blocks of a pin can be named without reading them. */
+    public boolean hasList(Cid root) {
+        return lists.head(root) != null;
+    }
+
+    /** Visits the blocks below a pin's root without reading them, and returns whether that was certainly all of them. */
+    boolean forEachBlock(Cid root, Consumer<Cid> visitor) {
+        ListHead head = lists.head(root);
+        return head != null && lists.forEachBlock(head, visitor);
+    }
+
+    /**
+     * Offers the indexed pins that contain a block to a filter, and returns the first that it accepts. A raw CID matches the block
+     * under any codec.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} if none was accepted and rows were unreadable
+     */
+    public Optional<Root> findPin(Cid block, Predicate<Root> filter) {
+        AtomicBoolean unreadable = new AtomicBoolean();
+        // The rows of a large pin are written before its record and deleted after it.
+        List<Root> above = NodeIndexRows.scan(datastore, NodeIndexRows.members(block), () -> unreadable.set(true))
+                .map(row -> NodeIndexRows.decodeRoot(row.value()))
+                .filter(root -> root.equals(recorded(root.cid(), unreadable)) && filter.test(root))
+                .take(1);
+        if (!above.isEmpty()) {
+            return Optional.of(above.get(0));
+        }
+        for (Cid cid : impliedRoots(block)) {
+            Root root = recorded(cid, unreadable);
+            if (root != null && filter.test(root)) {
+                return Optional.of(root);
+            }
+        }
+        if (unreadable.get()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the IPFS node cannot read which pins contain " + block + "; check this disk");
+        }
+        return Optional.empty();
+    }
+
+    /** Visits the pins that contain a block, each at least once. Returns false if there may be others. */
+    public boolean forEachPin(Multihash block, Consumer<Root> visitor) {
+        boolean complete = isComplete();
+        try {
+            findPin(Cid.v1(Cid.RAW, block), root -> {
+                visitor.accept(root);
+                return false;
+            });
+            return complete;
+        } catch (ClusterException unreadable) {
+            return false;
+        }
+    }
+
+    private static List<Cid> impliedRoots(Cid block) {
+        Multihash hash = block.multihash();
+        List<Cid> roots = new ArrayList<>();
+        if (block.codec() == Cid.RAW) {
+            roots.add(block);
+        }
+        if (BlockLists.isImplied(block)) {
+            roots.add(Cid.v1(Cid.DAG_PB, hash));
+            if (hash.code() == Multihash.SHA2_256 && hash.digestSize() == 32) {
+                roots.add(Cid.v0(hash));
+            }
+        }
+        return roots;
+    }
+
+    private @Nullable Root recorded(Cid cid, AtomicBoolean unreadable) {
+        try {
+            byte[] value = datastore.get(Space.NODE, NodeRows.pin(cid));
+            return value == null ? null : new Root(cid, NodeRows.depth(value));
+        } catch (CorruptDataException corrupt) {
+            unreadable.set(true);
+            return null;
+        }
+    }
+}
