@@ -203,41 +203,61 @@ public final class ProvideRows {
         return value == null ? null : Round.of(value);
     }
 
-    /**
-     * Starts a round by queueing every key that the strategy selects. This can take long.
-     *
-     * @param check called before each block; an exception aborts the round, and the next attempt starts over
-     */
-    void begin(Round round, ProvideSource repo, Runnable check) {
+    /** Empties the queue of the last round, and returns what fills it for the next. */
+    RoundFill begin(Round round, ProvideSource repo) {
         datastore.write(
                 new WriteBatch(Purpose.MAKING_ROOM)
                         .deleteRange(Space.NODE, NodeRows.from(NodeRows.REPROVIDE), NodeRows.to(NodeRows.REPROVIDE)),
                 Durability.LATER);
-        Appender rows = new Appender(NodeRows.REPROVIDE);
-        switch (round.strategy()) {
-            case NONE -> {}
-            case ROOTS -> fill(rows, repo.pins().list().map(PinStore.Root::cid), check);
-            case PINNED -> fillPinned(rows, repo, check);
-            case ALL -> fill(rows, repo.blocks().list(), check);
+        return new RoundFill(round, repo);
+    }
+
+    /** Queues the keys that the strategy of a round selects, a page at a time, and then records the round. For one thread. */
+    final class RoundFill {
+        private final Round round;
+        private final ProvideSource repo;
+        private final Appender rows = new Appender(NodeRows.REPROVIDE);
+        private final PinScan scan;
+        private @Nullable Cid position;
+        private long queued;
+
+        private RoundFill(Round round, ProvideSource repo) {
+            this.round = round;
+            this.repo = repo;
+            scan = new PinScan(repo.blocks(), this::queue);
         }
-        datastore.write(
-                new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.ROUND, round.value()), Durability.LATER);
-    }
 
-    private static void fillPinned(Appender rows, ProvideSource repo, Runnable check) {
-        PinScan scan = new PinScan(repo.blocks(), cid -> {
-            check.run();
-            rows.add(cid);
-        });
-        repo.health().scanAll(scan, (root, result) -> {});
-        rows.flush();
-    }
+        private void queue(Cid block) {
+            rows.add(block);
+            queued++;
+        }
 
-    private static void fill(Appender rows, Cursor<Cid> from, Runnable check) {
-        from.forEach(cid -> {
-            check.run();
-            rows.add(cid);
-        });
-        rows.flush();
+        boolean isFrom(ProvideSource source) {
+            return datastore.equals(source.datastore());
+        }
+
+        /** Queues the keys of the next pins or blocks, and returns whether there are more. */
+        boolean fillSome() {
+            queued = 0;
+            try (Cursor<PinStore.Root> roots = round.strategy() == Strategy.ALL
+                    ? repo.blocks().list(position).map(block -> new PinStore.Root(block, 0))
+                    : repo.pins().list(position, () -> {})) {
+                for (PinStore.Root root = roots.next(); root != null && queued < BATCH_ROWS; root = roots.next()) {
+                    if (round.strategy() == Strategy.PINNED) {
+                        repo.health().scan(scan, root);
+                    } else {
+                        queue(root.cid());
+                    }
+                    position = root.cid();
+                }
+            }
+            rows.flush();
+            if (queued >= BATCH_ROWS) {
+                return true;
+            }
+            datastore.write(
+                    new WriteBatch(Purpose.RECORDS).put(Space.NODE, NodeRows.ROUND, round.value()), Durability.LATER);
+            return false;
+        }
     }
 }

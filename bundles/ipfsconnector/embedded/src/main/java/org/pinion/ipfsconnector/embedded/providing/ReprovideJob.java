@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
@@ -35,6 +34,8 @@ final class ReprovideJob implements AutoCloseable {
     private static final Duration RECORD_LIFETIME = Duration.ofHours(48);
 
     private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
+    /** Filling the queue takes a fifth of one core. */
+    private static final int PACING = 4;
 
     private final ProvideJobs.Plan plan;
     private final Supplier<@Nullable ProvideSource> repo;
@@ -45,6 +46,8 @@ final class ReprovideJob implements AutoCloseable {
     private volatile @Nullable Round upcoming;
 
     private boolean overran;
+    /** Belongs to the job. */
+    private ProvideRows.@Nullable RoundFill filling;
 
     /** {@code onFilled} runs when {@link #current} should be called again. */
     ReprovideJob(
@@ -59,6 +62,7 @@ final class ReprovideJob implements AutoCloseable {
         clock = executors.clock();
         job = Job.define("ipfs.reprovide", JobScope.EVERY_PEER, parts, executors)
                 .backoff(new Backoff(RETRY_DELAY, RETRY_DELAY))
+                .paced(PACING, Duration.ofMinutes(1))
                 .build(this::fill);
     }
 
@@ -102,13 +106,19 @@ final class ReprovideJob implements AutoCloseable {
         }
         ProvideSource source = repo.get();
         if (source != null) {
-            new ProvideRows(source.datastore()).begin(round, source, () -> {
-                if (run.isStopping()) {
-                    throw new CancellationException("the IPFS node is closing");
-                }
-            });
+            ProvideRows.RoundFill fill = filling;
+            // A failed walk has visited blocks that it did not queue, so the next attempt starts over.
+            filling = null;
+            if (fill == null || !fill.isFrom(source)) {
+                fill = new ProvideRows(source.datastore()).begin(round, source);
+            }
+            if (fill.fillSome()) {
+                filling = fill;
+                return Next.NOW;
+            }
             run.progress("the round began at " + round.began().truncatedTo(ChronoUnit.SECONDS));
         }
+        filling = null;
         upcoming = null;
         onFilled.run();
         return Next.IDLE;
