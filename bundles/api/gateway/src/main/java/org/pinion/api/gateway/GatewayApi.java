@@ -283,7 +283,8 @@ public final class GatewayApi implements HttpApi {
         }
         if (status == 429 || status == 503) {
             exchange.header("Retry-After", "1");
-        } else if (status == 404 || status == 410) {
+        }
+        if (status == 404 || status == 410 || status == 503) {
             // Caches may keep these without being told to, but a pin, a name or a rule can change at any time.
             exchange.header("Cache-Control", "no-store");
         }

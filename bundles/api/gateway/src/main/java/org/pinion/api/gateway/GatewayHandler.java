@@ -164,7 +164,7 @@ final class GatewayHandler {
         try {
             return pinned.require(root);
         } catch (HttpStatusException e) {
-            throw cachedOnly && e.status() == 404 ? new HttpStatusException(412, String.valueOf(e.getMessage())) : e;
+            throw cachedOnly ? new HttpStatusException(412, String.valueOf(e.getMessage())) : e;
         }
     }
 }

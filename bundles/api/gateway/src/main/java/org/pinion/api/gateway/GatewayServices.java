@@ -13,8 +13,10 @@
  */
 package org.pinion.api.gateway;
 
+import java.util.function.Function;
 import org.pinion.api.common.ClusterReads;
 import org.pinion.api.common.EmbeddedNode;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
@@ -31,6 +33,7 @@ record GatewayServices(
         Part<NodeRetrieval> retrieval,
         Part<ClusterReads> clusterReads,
         Part<PinState> pins,
+        Function<Cid, PinSearchQuery.Found> ownPins,
         Queries queries,
         Part<PeerNames> peers,
         Part<NameResolver> resolver,
@@ -42,6 +45,7 @@ record GatewayServices(
                 parts.of(NodeRetrieval.class),
                 parts.of(ClusterReads.class),
                 parts.of(PinState.class),
+                block -> PinSearchQuery.find(parts, new PinSearchQuery.Wanted(block, null), true),
                 new Queries(parts),
                 parts.of(PeerNames.class),
                 parts.of(NameResolver.class),

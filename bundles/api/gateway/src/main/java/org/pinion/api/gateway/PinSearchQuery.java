@@ -14,38 +14,33 @@
 package org.pinion.api.gateway;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
-import org.pinion.common.BoundedMap;
+import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.Secrets;
-import org.pinion.spi.exec.Executors;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsnode.LocalPins;
-import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Tells the gateways of the cluster which pin contains a block that this peer's embedded node has stored. It runs on peers
- * without a gateway too. One search runs at a time, because anybody can cause one.
+ * Tells the gateways of the cluster which pin contains a block of this peer's IPFS node. It runs on peers without a gateway too.
  */
 @Component(
         name = "org.pinion.api.gateway.pins",
@@ -56,42 +51,33 @@ public final class PinSearchQuery implements AutoCloseable {
     static final Query<Wanted, Found> QUERY =
             new Query<>("gateway.pin-search", Wanted.class, Found.class, Duration.ofSeconds(8));
 
-    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(3);
-    private static final int MAX_WAITING = 8;
-    private static final int MAX_MISSES = 1024;
-
-    /** A search that found nothing is not repeated for so many times as long as it took. */
-    private static final int MISS_FACTOR = 20;
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayApi.PID);
+    private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private final Parts parts;
-    private final Executors executors;
-    private final Semaphore admitted = new Semaphore(1 + MAX_WAITING);
-    private final ReentrantLock searching = new ReentrantLock(true);
 
-    /** Until when each block counts as not pinned. */
-    private final Map<Search, Long> misses = Collections.synchronizedMap(new BoundedMap<>(MAX_MISSES, true));
+    /** The pins in {@code except} do not count, because the caller does not have them. */
+    record Wanted(
+            Cid cid,
+            @DocumentField(optional = true) @Nullable List<Cid> except) {}
 
-    /** Only this peer's own gateway serves its local pins. */
-    private record Search(Cid block, boolean withLocalPins) {}
-
-    record Wanted(Cid cid) {}
-
-    /** The root of a pin, or that the peer is busy, or neither. The presence of {@code busy} counts, whatever its value. */
+    /**
+     * The root of a pin, or that no pin of the peer contains the block, or that the peer cannot tell. Earlier releases send no field
+     * after a search that failed or timed out, and take the presence of {@code busy} for a reason to retry.
+     */
     record Found(
             @DocumentField(optional = true) @Nullable Cid pin,
-            @DocumentField(optional = true) @Nullable Boolean busy) {}
+            @DocumentField(optional = true) @Nullable Boolean busy,
+            @DocumentField(optional = true) boolean absent) {
+        static final Found ABSENT = new Found(null, null, true);
+        static final Found UNKNOWN = new Found(null, true, false);
+    }
 
     /** The services are looked up by the first query. */
     @Activate
-    public PinSearchQuery(BundleContext context, @Reference Executors executors) {
+    public PinSearchQuery(BundleContext context) {
         this.parts = new Parts(context);
-        this.executors = executors;
-        new Queries(parts)
-                .answer(
-                        QUERY,
-                        (caller, request) -> answer(new Search(
-                                request.cid(),
-                                caller.equals(parts.of(Secrets.class).get().peerId()))));
+        new Queries(parts).answer(QUERY, (caller, request) -> find(parts, request, false));
     }
 
     @Deactivate
@@ -100,57 +86,38 @@ public final class PinSearchQuery implements AutoCloseable {
         parts.close();
     }
 
-    private Found answer(Search wanted) {
-        Cid block = wanted.block();
-        NodeBlocks stored = parts.of(NodeBlocks.class).now();
-        Long missUntil = misses.get(wanted);
-        // A CID that contains its block counts as stored, and anybody can make up any number of them.
-        if (stored == null
-                || block.multihash().code() == Multihash.IDENTITY
-                || !stored.contains(block)
-                || (missUntil != null && executors.nanoTime() - missUntil < 0)) {
-            return new Found(null, null);
-        }
-        if (!admitted.tryAcquire()) {
-            return new Found(null, true);
-        }
+    /** Looks a block up on this peer. Only this peer's own gateway serves its local pins. */
+    static Found find(Parts parts, Wanted wanted, boolean withLocalPins) {
+        Cid block = wanted.cid();
+        List<Cid> except = Objects.requireNonNullElse(wanted.except(), List.of());
         try {
-            if (!searching.tryLock(SEARCH_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
-                return new Found(null, true);
+            NodeRetrieval node = parts.of(NodeRetrieval.class).now();
+            if (node == null) {
+                return besideKubo(parts, block);
             }
-            try {
-                return new Found(search(wanted).orElse(null), null);
-            } finally {
-                searching.unlock();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "the peer is stopping", e);
-        } finally {
-            admitted.release();
+            PinState pins = parts.of(PinState.class).get();
+            Part<LocalPins> local = parts.of(LocalPins.class);
+            // The node also has pins that are in the trash.
+            Predicate<Cid> isServed =
+                    root -> pins.get(root).filter(PinnedContent::isRecursive).isPresent()
+                            || (withLocalPins
+                                    && local.get()
+                                            .get(root)
+                                            .filter(PinnedContent::isRecursive)
+                                            .isPresent());
+            return node.findPin(block, isServed.and(root -> !except.contains(root)), LIMIT)
+                    .map(root -> new Found(root, null, false))
+                    .orElse(Found.ABSENT);
+        } catch (ClusterException unknown) {
+            LOG.debug("looking up the pin of {} failed: {}", block, unknown.getMessage());
+            return Found.UNKNOWN;
         }
     }
 
-    private Optional<Cid> search(Search wanted) {
-        LocalPins local = parts.of(LocalPins.class).get();
-        PinState pins = parts.of(PinState.class).get();
-        long began = executors.nanoTime();
-        // The node also has pins that are in the trash.
-        Optional<Cid> root = parts.of(NodeRetrieval.class)
-                .get()
-                .findPin(
-                        wanted.block(),
-                        candidate -> pins.get(candidate)
-                                .filter(PinnedContent::isRecursive)
-                                .or(() -> wanted.withLocalPins()
-                                        ? local.get(candidate).filter(PinnedContent::isRecursive)
-                                        : Optional.empty())
-                                .isPresent(),
-                        SEARCH_LIMIT);
-        if (root.isEmpty()) {
-            long now = executors.nanoTime();
-            misses.put(wanted, now + (now - began) * MISS_FACTOR);
-        }
-        return root;
+    /** Kubo can name the pin of a block only by walking all pins, so it is asked just whether it stores the block. */
+    private static Found besideKubo(Parts parts, Cid block) {
+        boolean lacksBlock = parts.of(IpfsConnector.class).now() instanceof PinProgress node
+                && !Waits.awaitOrCancel(node.hasRoot(block), LIMIT, "asking the IPFS node for " + block);
+        return lacksBlock ? Found.ABSENT : Found.UNKNOWN;
     }
 }

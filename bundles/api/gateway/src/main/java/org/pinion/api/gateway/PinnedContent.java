@@ -13,13 +13,14 @@
  */
 package org.pinion.api.gateway;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.dag.BlockSource;
@@ -32,15 +33,17 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.query.PeerOutcome;
 
 /**
- * Decides whether the cluster or an application of this peer pins a CID, as a root or as a block below one. There is no index from blocks to pins. Instead the
- * links of the blocks that were served are remembered, which is how a client that verifies blocks learns of them, and the peers
- * search their pins for any other. Thread-safe.
+ * Decides whether the cluster or an application of this peer pins a CID, as a root or as a block below one. It asks the index
+ * of this peer's node, then those of the other peers. It also remembers the links of the blocks that it served, which saves those queries
+ * for a client that verifies blocks, and covers content that only Kubo holds. Thread-safe.
  */
 final class PinnedContent {
     private static final int MAX_LINKS = 32_768;
     private static final int MAX_DIGEST_BYTES = 64;
+    private static final int MAX_QUERIES = 4;
 
     private final GatewayServices services;
     private final Map<Multihash, Link> links = Collections.synchronizedMap(new BoundedMap<>(MAX_LINKS, true));
@@ -76,7 +79,7 @@ final class PinnedContent {
     /**
      * Returns a pin that contains a block.
      *
-     * @throws HttpStatusException 404 if there is none, 429 if the peers are busy with other searches
+     * @throws HttpStatusException 404 if there is none, 503 if that is unknown
      */
     Pin require(Cid cid) {
         Pin pin = inEitherVersion(this::servedPin, cid);
@@ -103,29 +106,64 @@ final class PinnedContent {
     }
 
     private @Nullable Pin search(Cid cid) {
-        PeerNames peers = services.peers().now();
-        if (peers == null) {
+        // Anybody can make up any number of CIDs that contain their block.
+        if (cid.multihash().code() == Multihash.IDENTITY) {
             return null;
         }
-        List<PeerId> alive = peers.members().stream().filter(peers::isAlive).toList();
-        // A peer that fails or does not know the query has found nothing.
-        List<PinSearchQuery.Found> responses = services
-                .queries()
-                .askUntil(alive, PinSearchQuery.QUERY, new PinSearchQuery.Wanted(cid), found -> found.pin() != null)
-                .stream()
-                .flatMap(outcome -> outcome.response().stream())
-                .toList();
-        Pin pin = responses.stream()
-                .flatMap(found -> Stream.ofNullable(found.pin()))
-                .findFirst()
-                .flatMap(this::servedPin)
-                .orElse(null);
+        PinSearchQuery.Found own = services.ownPins().apply(cid);
+        Pin pin = recursivePin(own.pin());
         if (pin != null) {
-            remember(cid, pin);
-        } else if (responses.stream().anyMatch(found -> found.busy() != null)) {
-            throw new HttpStatusException(429, "too many blocks are being searched for; try again later");
+            return pin;
         }
-        return pin;
+        PeerNames peers = services.peers().now();
+        // A peer that has not seen an unpin yet names that pin, although another one may contain the block too.
+        List<Cid> rejected = new ArrayList<>();
+        while (peers != null && rejected.size() < MAX_QUERIES) {
+            PinSearchQuery.Found found = ask(peers, new PinSearchQuery.Wanted(cid, List.copyOf(rejected)));
+            Cid root = found.pin();
+            if (root == null) {
+                if (found.absent() && own.absent()) {
+                    return null;
+                }
+                break;
+            }
+            pin = recursivePin(root);
+            if (pin != null) {
+                remember(cid, pin);
+                return pin;
+            }
+            rejected.add(root);
+        }
+        throw new HttpStatusException(
+                503,
+                "not every peer can tell now whether a pin contains " + cid
+                        + "; request it by its path below the root of its pin, or try again later");
+    }
+
+    /** Combines the responses of the members. A follower may come and go, so its silence leaves no doubt. */
+    private PinSearchQuery.Found ask(PeerNames peers, PinSearchQuery.Wanted wanted) {
+        Set<PeerId> followers = peers.live().stream()
+                .filter(member -> !member.writes())
+                .map(PeerNames.Member::peer)
+                .collect(Collectors.toSet());
+        List<PeerId> alive = peers.members().stream().filter(peers::isAlive).toList();
+        boolean absent = alive.containsAll(peers.offline());
+        for (PeerOutcome<PinSearchQuery.Found> outcome :
+                services.queries().askUntil(alive, PinSearchQuery.QUERY, wanted, found -> found.pin() != null)) {
+            PinSearchQuery.Found found = outcome.response().orElse(null);
+            if (found != null && found.pin() != null) {
+                return found;
+            }
+            absent &= found == null ? followers.contains(outcome.peer()) : found.absent();
+        }
+        return absent ? PinSearchQuery.Found.ABSENT : PinSearchQuery.Found.UNKNOWN;
+    }
+
+    private @Nullable Pin recursivePin(@Nullable Cid root) {
+        return Optional.ofNullable(root)
+                .flatMap(this::servedPin)
+                .filter(PinnedContent::isRecursive)
+                .orElse(null);
     }
 
     private void remember(Cid block, Pin pin) {

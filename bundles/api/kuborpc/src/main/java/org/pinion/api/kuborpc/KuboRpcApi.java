@@ -49,6 +49,7 @@ import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.job.Dormant;
 import org.slf4j.Logger;
@@ -121,7 +122,7 @@ public final class KuboRpcApi implements HttpApi {
                         new FileCommands(node).commands(),
                         new BlockCommands(node, pins).commands(),
                         new DagCommands(node, pins).commands(),
-                        new PinCommands(node, pins).commands(),
+                        new PinCommands(node, pins).commands(new PinListing(node, pins, parts.of(NodeRetrieval.class))),
                         new RefCommands(node).commands(),
                         new RepoCommands(node).commands(),
                         new SwarmCommands(node).commands(),

@@ -54,12 +54,12 @@ final class PinCommands {
         this.pins = pins;
     }
 
-    List<Command> commands() {
+    List<Command> commands(PinListing listing) {
         return List.of(
                 Command.of("pin/add", this::add, "recursive", "name", "progress", "offline"),
                 Command.of("pin/rm", this::remove, "recursive"),
                 Command.of("pin/update", this::update, "unpin", "offline"),
-                Command.of("pin/ls", new PinListing(node, pins)::list, "type", "quiet", "name", "stream", "names"),
+                Command.of("pin/ls", listing::list, "type", "quiet", "name", "stream", "names"),
                 Command.of("pin/verify", call -> VerifyCommands.pins(node, call), "verbose", "quiet"));
     }
 

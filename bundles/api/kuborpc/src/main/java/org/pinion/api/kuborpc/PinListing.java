@@ -14,12 +14,15 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
@@ -28,17 +31,27 @@ import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.ipfsnode.NodeRetrieval;
+import org.pinion.spi.part.Part;
 
 /** {@code pin/ls} for administrators. */
 final class PinListing {
+    private static final int MAX_CANDIDATES = 64;
+    private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(10);
+
     private final EmbeddedNode node;
     private final PinBackend pins;
+    private final Part<NodeRetrieval> index;
 
-    PinListing(EmbeddedNode node, PinBackend pins) {
+    PinListing(EmbeddedNode node, PinBackend pins, Part<NodeRetrieval> index) {
+        this.index = index;
         this.node = node;
         this.pins = pins;
     }
@@ -170,21 +183,49 @@ final class PinListing {
         return "indirect through " + through;
     }
 
-    /** A recursive pin above a block, or an empty text. */
+    /** A recursive pin above a block, or an empty text. Kubo matches the exact CID and the index does not, so a walk confirms the pin. */
     private String holder(Cid wanted, KuboCall call) throws IOException {
         VisitedCids seen = new VisitedCids();
         try (BlockFetcher blocks = BlockFetcher.ofPins(node, call.deadline());
-                Cursor<IpfsPin> stored = node.connector().pins(EnumSet.of(IpfsPinStatus.RECURSIVE))) {
-            DagWalker walker = new DagWalker(blocks, seen::add);
-            for (IpfsPin pin = stored.next(); pin != null; pin = stored.next()) {
-                if (!pin.cid().equals(wanted) && pins.recorded(pin.cid(), call) == IpfsPinStatus.RECURSIVE) {
-                    walker.walk(pin.cid(), (cid, data) -> call.deadline().left());
-                    if (seen.contains(wanted)) {
-                        return call.cids().of(pin.cid());
-                    }
+                Cursor<Cid> roots = candidates(wanted, call)) {
+            DagWalker walker = new DagWalker(blocks, cid -> !seen.contains(wanted) && seen.add(cid));
+            for (Cid root = roots.next(); root != null; root = roots.next()) {
+                walker.walk(root, (cid, data) -> call.deadline().left());
+                if (seen.contains(wanted)) {
+                    return call.cids().of(root);
                 }
             }
         }
         return "";
+    }
+
+    /** The pins that the index names for a block, or all pins if it cannot tell. */
+    private Cursor<Cid> candidates(Cid block, KuboCall call) {
+        Predicate<Cid> isAbove = root -> !root.equals(block) && pins.recorded(root, call) == IpfsPinStatus.RECURSIVE;
+        if (block.multihash().code() != Multihash.IDENTITY) {
+            List<Cid> found = new ArrayList<>();
+            try {
+                index.get()
+                        .findPin(
+                                block,
+                                root -> {
+                                    if (isAbove.test(root) && isOnNode(root, call)) {
+                                        found.add(root);
+                                    }
+                                    return found.size() == MAX_CANDIDATES;
+                                },
+                                LOOKUP_LIMIT);
+                Collections.sort(found);
+                return Cursor.of(found);
+            } catch (ClusterException unknown) {
+                if (unknown.code() != ErrorCode.UNAVAILABLE) {
+                    throw unknown;
+                }
+            }
+        }
+        return node.connector()
+                .pins(EnumSet.of(IpfsPinStatus.RECURSIVE))
+                .map(IpfsPin::cid)
+                .filter(isAbove);
     }
 }
