@@ -146,6 +146,7 @@ class SecretsInLogsTest {
         keep(shell("cluster:tokens-create --user ada --role own --name phone"));
         succeed("DELETE", "/tokens/laptop", "");
         succeed("DELETE", "/users/ada", "");
+        ctl("disks", "add", Files.createDirectory(peer.folder().resolve("disk")).toString());
         keep(ctl("peers", "invite"));
         succeed("POST", "/invited-peers/" + PeerId.of(PrivateKey.generate(KeyType.ED25519)), "");
         keep(shell("cluster:peers-invite"));

@@ -15,11 +15,14 @@ package org.pinion.datastore.rocksdb;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.ComponentContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
@@ -36,7 +39,15 @@ import org.pinion.spi.start.BackgroundStarts;
         configurationPid = "org.pinion.datastore.rocksdb",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class RocksComponent {
-    private final BackgroundStarts.Handle store;
+    private final ComponentContext context;
+    private final BackgroundStarts starts;
+    private final PeerFolder folder;
+    private final Executors executors;
+    private Opening current;
+
+    /** One start of the store; {@code store} is empty until it is open. */
+    private record Opening(
+            Settings settings, BackgroundStarts.Handle handle, AtomicReference<@Nullable RocksDatastore> store) {}
 
     /** Begins to open the store, which is registered once it is open. */
     @Activate
@@ -46,14 +57,40 @@ public final class RocksComponent {
             @Reference BackgroundStarts starts,
             @Reference PeerFolder folder,
             @Reference Executors executors) {
-        store = starts.start(
-                context,
-                List.of(Datastore.class, ProblemSource.class, FigureSource.class),
-                () -> new RocksDatastore(folder, executors, properties));
+        this.context = context;
+        this.starts = starts;
+        this.folder = folder;
+        this.executors = executors;
+        current = open(properties);
+    }
+
+    private Opening open(Map<String, Object> properties) {
+        AtomicReference<@Nullable RocksDatastore> store = new AtomicReference<>();
+        Settings settings = Settings.of(properties);
+        BackgroundStarts.Handle handle =
+                starts.start(context, List.of(Datastore.class, ProblemSource.class, FigureSource.class), () -> {
+                    RocksDatastore opened = new RocksDatastore(folder, executors, properties);
+                    store.set(opened);
+                    return opened;
+                });
+        return new Opening(settings, handle, store);
+    }
+
+    /** Changes the disks of the open store, and reopens it for any other change. Throws if a new disk is unusable. */
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
+        Settings changed = Settings.of(properties);
+        RocksDatastore store = current.store().get();
+        if (store != null && current.settings().withDisks(changed.disks()).equals(changed)) {
+            store.configure(changed.disks());
+        } else {
+            current.handle().close();
+            current = open(properties);
+        }
     }
 
     @Deactivate
-    void close() {
-        store.close();
+    synchronized void close() {
+        current.handle().close();
     }
 }

@@ -17,15 +17,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
 import org.pinion.spi.datastore.ScrubbableStore;
+import org.pinion.spi.datastore.StoreDisks;
 import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -38,12 +41,13 @@ import org.pinion.spi.observations.FigureSource;
 
 /** The store of this peer, in {@code pinion/data/rocksdb} of its folder, or in an absolute {@code folder} of its own. */
 final class RocksDatastore extends ForwardingDatastore
-        implements ScrubbableStore, ProblemSource, FigureSource, AutoCloseable {
+        implements ScrubbableStore, StoreDisks, ProblemSource, FigureSource, AutoCloseable {
     private final PackingStore store;
     private final Workers sealer;
     private final StoreUpkeep upkeep;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
+    private final DiskReport diskReport;
     private final LastingProblem damagedLog;
     private final List<Path> damagedLogCopies;
     private final AtomicBoolean probing = new AtomicBoolean();
@@ -68,6 +72,7 @@ final class RocksDatastore extends ForwardingDatastore
         upkeep = new StoreUpkeep(store, executors);
         fullDisk = new FullDisk(store.engine().freeSpace(), executors.clock());
         faults = new StoreFaults(executors);
+        diskReport = new DiskReport(store, executors);
         damagedLog = new LastingProblem(DamagedLogs.CODE, Duration.ZERO, executors);
         try {
             damagedLogCopies = DamagedLogs.list(store.engine().folder());
@@ -93,6 +98,35 @@ final class RocksDatastore extends ForwardingDatastore
                 : folder.own().resolve("data");
     }
 
+    void configure(List<DiskSetting> disks) {
+        store.configure(disks);
+    }
+
+    @Override
+    public List<Disk> disks() {
+        return store.disks().disks();
+    }
+
+    @Override
+    public Cursor<byte[]> unavailableBlocks() {
+        return store.disks().unavailableBlocks();
+    }
+
+    @Override
+    public boolean isUnavailable(byte[] key) {
+        return store.disks().isUnavailable(key);
+    }
+
+    @Override
+    public long faultRevision() {
+        return store.disks().faultRevision();
+    }
+
+    @Override
+    public void forget(Path folder) {
+        store.disks().forget(folder);
+    }
+
     @Override
     public Cursor<Long> beginScrub() {
         return new TableScrub(store.engine());
@@ -105,6 +139,7 @@ final class RocksDatastore extends ForwardingDatastore
         problems.addAll(faults.unwritable(store.writeFailure()));
         problems.addAll(faults.corrupt(store.engine().damage().describe()));
         problems.addAll(damagedLog.look(DamagedLogs.describe(damagedLogCopies)));
+        problems.addAll(diskReport.problems());
         return problems;
     }
 
@@ -128,7 +163,9 @@ final class RocksDatastore extends ForwardingDatastore
     @Override
     public List<Figure> figures() {
         long rate = store.engine().stalledTo();
-        return List.of(
+        List<Figure> all = new ArrayList<>(diskReport.figures());
+        Collections.addAll(
+                all,
                 store.engine().counts().writes(),
                 store.engine().counts().fsyncs(),
                 Figure.gauge(
@@ -137,6 +174,7 @@ final class RocksDatastore extends ForwardingDatastore
                         "pinion_datastore_write_limit_bytes",
                         "Bytes a second that writes are slowed down to; 0 when they are not",
                         Math.max(0, rate)));
+        return all;
     }
 
     /** Flushes and closes the store; whoever still reads gets {@code UNAVAILABLE}. */

@@ -34,6 +34,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
+import org.pinion.ipfsconnector.embedded.disks.StorageMax;
 import org.pinion.ipfsconnector.embedded.gc.NodeGc;
 import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -149,6 +150,7 @@ public final class EmbeddedIpfs
                 NodePins,
                 ProblemSource,
                 ReachSource,
+                StorageMax,
                 FigureSource {
 
     /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
@@ -431,6 +433,11 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<RepoStat> stat() {
         return read(storage -> storage.blocks().stat());
+    }
+
+    @Override
+    public long storageMaxBytes() {
+        return settings.storageMaxBytes();
     }
 
     @Override

@@ -1,0 +1,98 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.pinion.spi.datastore.StoreDisks.Disk;
+import org.pinion.spi.datastore.StoreDisks.State;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.observations.Figure;
+
+/** The problems and metrics of the disks. Thread-safe. */
+final class DiskReport {
+    /** A move that failed once is retried, and garbage collection may free the space for it. */
+    private static final Duration STALL_GRACE = Duration.ofMinutes(1);
+
+    private static final int MAX_NAMED = 3;
+
+    private final PackingStore store;
+    private final LastingProblem failed;
+    private final LastingProblem missing;
+    private final LastingProblem stalled;
+
+    DiskReport(PackingStore store, Executors executors) {
+        this.store = store;
+        failed = new LastingProblem("disk-failed", Duration.ZERO, executors);
+        missing = new LastingProblem("disk-files-missing", Duration.ZERO, executors);
+        stalled = new LastingProblem("disk-move-stalled", STALL_GRACE, executors);
+    }
+
+    List<Problem> problems() {
+        String failures = store.disks().disks().stream()
+                .filter(disk -> disk.state() == State.FAILED)
+                .limit(MAX_NAMED)
+                .map(disk -> "the disk " + disk.folder() + " has failed: " + disk.failure())
+                .collect(Collectors.joining("; "));
+        String files = store.missingFiles();
+        String move = store.moveFailure();
+        List<Problem> all = new ArrayList<>(
+                failed.look(
+                        failures.isEmpty()
+                                ? null
+                                : failures
+                                        + "; lost blocks are fetched from other holders. Mount the disk again, or run \"ipfs-cluster-ctl disks rm\""));
+        all.addAll(
+                missing.look(
+                        files == null
+                                ? null
+                                : files
+                                        + "; put the files back, or wait until their blocks are fetched from other holders and run \"ipfs gc\""));
+        all.addAll(stalled.look(
+                move == null ? null : "blocks cannot be moved: " + move + "; see \"ipfs-cluster-ctl disks ls\""));
+        return all;
+    }
+
+    List<Figure> figures() {
+        List<Figure> all = new ArrayList<>();
+        for (Disk disk : store.disks().disks()) {
+            List.of(
+                            Figure.gauge(
+                                    "pinion_disk_capacity_bytes",
+                                    "Bytes that blocks may take on a disk",
+                                    disk.capacityBytes()),
+                            Figure.gauge(
+                                    "pinion_disk_used_bytes", "Bytes that blocks take on a disk", disk.usedBytes()),
+                            Figure.gauge(
+                                    "pinion_disk_free_bytes",
+                                    "Bytes of blocks that still fit on a disk",
+                                    disk.freeBytes()),
+                            Figure.gauge(
+                                    "pinion_disk_failed",
+                                    "1 while a disk is failed",
+                                    disk.state() == State.FAILED ? 1 : 0))
+                    .forEach(figure ->
+                            all.add(figure.with("folder", disk.folder().toString())));
+        }
+        all.add(Figure.gauge(
+                "pinion_datastore_unconverted_bytes",
+                "Bytes in packs of an earlier format that have yet to be converted",
+                store.unconvertedBytes()));
+        return all;
+    }
+}

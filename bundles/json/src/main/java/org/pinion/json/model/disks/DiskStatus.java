@@ -1,0 +1,32 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.json.model.disks;
+
+import org.pinion.json.document.Document;
+import org.pinion.json.document.DocumentField;
+
+/** A row of {@code GET /disks}. */
+public record DiskStatus(
+        String folder,
+
+        @DocumentField(choices = {"active", "draining", "drained", "failed"})
+        String state,
+
+        long capacityBytes,
+        long usedBytes,
+        @DocumentField("0 unless the disk is active") long freeBytes,
+
+        @DocumentField("Why the disk has failed; otherwise empty")
+        String failure)
+        implements Document {}
