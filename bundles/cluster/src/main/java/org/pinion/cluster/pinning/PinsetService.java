@@ -279,7 +279,7 @@ public final class PinsetService implements Pinset, PinMerger {
             // The CID is that of an arbitrary block, so an existing pin of it is not the content that is being added.
             Pin prepared = allocator.validate(PinRules.prepare(pin, null, settings, now()));
             List<PeerId> peers =
-                    prepared.isEverywhere() ? allocator.everywhere() : allocator.preview(prepared, settings);
+                    prepared.isEverywhere() ? allocator.everywhereWithSpace() : allocator.preview(prepared, settings);
             return CompletableFuture.completedFuture(peers);
         });
     }

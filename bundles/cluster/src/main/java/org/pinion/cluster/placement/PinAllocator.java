@@ -34,6 +34,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.allocator.Allocator;
+import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.config.ClusterConfig;
@@ -41,6 +42,7 @@ import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.AllocationFilter;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
@@ -124,12 +126,33 @@ public final class PinAllocator implements Placement {
         return valid;
     }
 
-    /** The live members, which all receive the blocks of a pin that is allocated everywhere. */
+    /** The live members. */
     public List<PeerId> everywhere() {
         return monitor.get().latest("ping").stream()
                 .map(Metric::peer)
                 .filter(eligibility.members())
                 .toList();
+    }
+
+    /**
+     * Those of {@link #everywhere} that are below their high-water marks.
+     *
+     * @throws ClusterException {@code STORAGE} if there are members, but none of them is
+     */
+    public List<PeerId> everywhereWithSpace() {
+        PeerSpaces known = spaces.now();
+        List<PeerId> all = everywhere();
+        List<PeerId> below = all.stream()
+                .filter(peer -> known == null
+                        || known.of(peer).filter(PeerSpace::isAtHighWater).isEmpty())
+                .toList();
+        if (below.isEmpty() && !all.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    PinErrors.DISK_FULL
+                            + ": every peer has reached its high-water mark (maintenance.sizes.high_water_percent); unpin content and collect garbage, or add storage");
+        }
+        return below;
     }
 
     /** Allocates a pin and reserves space for its new copies. The holders of {@code existing} are kept where possible. */

@@ -26,4 +26,9 @@ public record PeerSpace(long capacity, long used, long reserved, long highWater)
     public long available() {
         return Math.max(0, highWater - used - reserved);
     }
+
+    /** Whether the peer has a mark below its capacity, and the bytes that it stores have reached it. */
+    public boolean isAtHighWater() {
+        return highWater < capacity && used >= highWater;
+    }
 }

@@ -34,4 +34,14 @@ public interface SizeRecorder {
      * @param bytes not negative
      */
     void measured(Pin pin, long bytes);
+
+    /** The share of the capacity beyond which this peer fetches no pin that is on every peer; 0 for no mark. Never blocks. */
+    default int highWaterPercent() {
+        return 0;
+    }
+
+    /** Whether the stored bytes had reached that mark when they were last measured. Never blocks. */
+    default boolean isAtHighWater() {
+        return false;
+    }
 }

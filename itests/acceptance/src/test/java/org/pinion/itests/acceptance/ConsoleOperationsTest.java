@@ -68,6 +68,9 @@ class ConsoleOperationsTest {
             json.withObject("/api/webui").put("change_settings", "anyone");
             json.withObject("/maintenance/trash").put("retention", "1h");
             json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s").put("storage_max", capacity);
+            if (name.equals(SMALL)) {
+                json.withObject("/maintenance/sizes").put("high_water_percent", 0);
+            }
         });
     }
 

@@ -50,11 +50,12 @@ class FullDiskOfSmallBlocksTest {
         assumeTrue(mounted.isPresent());
         try (SmallDisk disk = mounted.get();
                 TestPeer peer = new TestPeer("small", folder.resolve("small"))
-                        .init(
-                                TestCluster.SECRET,
-                                json -> json.putObject("datastore")
-                                        .putObject("rocksdb")
-                                        .put("folder", disk.folder().toString()))
+                        .init(TestCluster.SECRET, json -> {
+                            json.withObject("/maintenance/sizes").put("high_water_percent", 0);
+                            json.putObject("datastore")
+                                    .putObject("rocksdb")
+                                    .put("folder", disk.folder().toString());
+                        })
                         .start();
                 TestCluster cluster = TestCluster.of(List.of(peer))) {
             List<String> small = new ArrayList<>();

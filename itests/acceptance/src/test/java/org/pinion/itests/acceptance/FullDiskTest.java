@@ -79,6 +79,7 @@ class FullDiskTest {
     }
 
     private static void storeIn(ObjectNode json, Path place) {
+        json.withObject("/maintenance/sizes").put("high_water_percent", 0);
         json.putObject("datastore").putObject("rocksdb").put("folder", place.toString());
     }
 

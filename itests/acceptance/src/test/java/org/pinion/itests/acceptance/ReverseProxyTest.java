@@ -157,6 +157,7 @@ class ReverseProxyTest {
         Path tooMuch = content("too-much", 1_200_000);
         try (TestPeer full = new TestPeer("full", folder.resolve("full")).init(TestCluster.SECRET, json -> {
             ((ObjectNode) json.at("/ipfs_connector/embedded")).put("storage_max", "1MB");
+            json.withObject("/maintenance/sizes").put("high_water_percent", 0);
             ObjectNode api = (ObjectNode) json.get("api");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + node);
             api.putObject("ipfsproxy")

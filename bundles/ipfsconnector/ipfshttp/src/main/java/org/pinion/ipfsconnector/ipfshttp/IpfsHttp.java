@@ -239,6 +239,18 @@ public final class IpfsHttp
                 new ScrubCalls(rpc, settings, pins, blocks, executors));
     }
 
+    /** No allocation checks the space for a pin on every peer. Content whose root is here was probably added here. */
+    private void requireSpace(Pin pin) {
+        SizeRecorder recorder = sizes.now();
+        if (recorder != null && pin.isEverywhere() && recorder.isAtHighWater() && !calls.pins.hasBlock(pin.cid())) {
+            // Not "disk full", which would hide the node's free space for ten minutes.
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    "the IPFS node is above the high-water mark of " + recorder.highWaterPercent()
+                            + "% (maintenance.sizes.high_water_percent); unpin content and collect garbage, or raise Datastore.StorageMax");
+        }
+    }
+
     /** Kubo's last progress report is the size of the whole DAG. Other nodes, Pinion's included, may report only what they fetched. */
     private void recordSize(Pin pin, long bytes) {
         SizeRecorder recorder = sizes.now();
@@ -288,6 +300,7 @@ public final class IpfsHttp
                 ? CompletableFuture.completedFuture(null)
                 : connect(origins.subList(0, Math.min(origins.size(), MAX_ORIGINS)));
         pinners.call(BUSY, result, () -> {
+            requireSpace(pin);
             calls.pins.pin(pin, guards, result);
             return null;
         });

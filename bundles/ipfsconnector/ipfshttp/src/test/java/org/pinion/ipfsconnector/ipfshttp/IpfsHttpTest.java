@@ -173,10 +173,13 @@ class IpfsHttpTest {
         assertThat(kubo.connections()).isEqualTo(1);
     }
 
-    @Test
-    void lastProgressIsRecordedAsTheSizeOnlyOfAPinThatKuboCompleted() {
-        List<Long> sizes = new ArrayList<>();
+    private void recordSizes(List<Long> sizes, boolean atHighWater) {
         services.put(SizeRecorder.class, new SizeRecorder() {
+            @Override
+            public boolean isAtHighWater() {
+                return atHighWater;
+            }
+
             @Override
             public SizeLimit limit() {
                 return SizeLimit.NONE;
@@ -192,6 +195,23 @@ class IpfsHttpTest {
                 sizes.add(bytes);
             }
         });
+    }
+
+    @Test
+    void aPinOnEveryPeerIsNotFetchedAboveTheHighWaterMark() {
+        recordSizes(new ArrayList<>(), true);
+        kubo.error("block/stat?arg=" + CID + "&offline=true", "block was not found locally (offline)");
+        Pin everywhere =
+                Pin.of(pin(CID).cid(), PinOptions.builder().replication(-1, -1).build());
+
+        assertThatThrownBy(() -> ipfs.pin(everywhere).join()).hasMessageContaining("above the high-water mark");
+        assertThat(kubo.commands()).doesNotContain(ADD);
+    }
+
+    @Test
+    void lastProgressIsRecordedAsTheSizeOnlyOfAPinThatKuboCompleted() {
+        List<Long> sizes = new ArrayList<>();
+        recordSizes(sizes, false);
         kubo.error(LS, NOT_PINNED);
         kubo.on(ADD, "{\"Progress\":1,\"Bytes\":10}", "{\"Progress\":5,\"Bytes\":70}", "{\"Pins\":[]}");
         kubo.on("id", "{\"ID\":\"" + PEER + "\",\"AgentVersion\":\"pinion/0.1.0\"}");

@@ -25,7 +25,7 @@ import org.pinion.spi.pintracker.PinErrors;
 enum FailureReason {
     DEADLINE(PinErrors.DEADLINE_PASSED),
     TOO_LARGE(PinErrors.TOO_LARGE),
-    DISK_FULL(PinErrors.DISK_FULL + "|no space left on device|disk quota exceeded"),
+    DISK_FULL(PinErrors.DISK_FULL + "|no space left on device|disk quota exceeded|above the high-water mark"),
     UNKNOWN_CODEC(PinErrors.UNKNOWN_CODEC + "|no decoder registered"),
     MALFORMED_BLOCK(PinErrors.MALFORMED_BLOCK + "|protobuf: |failed to decode protocol buffers"),
     QUEUE_FULL("operation queue is full"),

@@ -136,6 +136,16 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
     }
 
     @Override
+    public int highWaterPercent() {
+        return settings.highWaterPercent();
+    }
+
+    @Override
+    public boolean isAtHighWater() {
+        return informer.isAtHighWater();
+    }
+
+    @Override
     public void measured(Pin pin, long bytes) {
         if (pin.type() != PinType.SHARD) {
             sync.record(pin.cid(), SizeRow.exact(pin, bytes));

@@ -124,6 +124,11 @@ final class SpaceInformer implements Informer, ProblemSource, FigureSource, Auto
         }
     }
 
+    boolean isAtHighWater() {
+        PeerSpace space = latest;
+        return space != null && space.isAtHighWater();
+    }
+
     void reportSoon() {
         InformerTrigger informers = trigger.now();
         if (informers != null) {
