@@ -93,6 +93,11 @@ class CapacityTest {
             assertThat(other.ctl("usage").expectSuccess())
                     .containsPattern(holder.name() + " +\\w+ +2 +2.2 MB +0 +4.0 MB");
 
+            String everywhere = other.ctl("add", "-Q", file("everywhere", 100_000))
+                    .expectSuccess()
+                    .strip();
+            awaitText(holder, "/pins/" + everywhere + "?local=true", "above the high-water mark of 50%");
+
             holder.kill();
             other.stop();
             other.start();

@@ -247,6 +247,40 @@ class AutomaticGcTest {
     }
 
     @Test
+    void aRestartAboveTheWatermarkCollectsOnlyAfterAnUnpin() {
+        start(85);
+        List<Block> pinned = pinned(90);
+        await("the problem", () -> problems().equals(List.of("ipfs-above-watermark")));
+
+        assertThat(runsAfterRestart()).isEqualTo(0L);
+
+        node.ipfs.unpin(pinned.get(0).cid()).join();
+        runsAfterRestart();
+        assertThat(node.ipfs.contains(pinned.get(0).cid())).isFalse();
+    }
+
+    private Object runsAfterRestart() {
+        nodes.remove(node);
+        node.close();
+        start(85);
+        pinned(1);
+        await("the problem", () -> problems().equals(List.of("ipfs-above-watermark")));
+        return status().get("runs");
+    }
+
+    @Test
+    void aHoldThatStoredNothingCausesNoCollection() {
+        start(0);
+        pinned(3);
+        node.collect();
+
+        node.ipfs.keep().close();
+        node.collect();
+
+        assertThat(status()).containsEntry("runs", 1L);
+    }
+
+    @Test
     void aBlockedCollectionIsReportedAndCostsNoTrash() {
         start(85);
         List<Block> kept = trashed(20);

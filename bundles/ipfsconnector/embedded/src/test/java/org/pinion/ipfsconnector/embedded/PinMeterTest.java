@@ -29,10 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -50,6 +52,11 @@ class PinMeterTest {
     private static final class Recorder implements SizeRecorder, Guard {
         final Map<Cid, Long> sizes = new ConcurrentHashMap<>();
         volatile SizeLimit limit = SizeLimit.NONE;
+
+        @Override
+        public int highWaterPercent() {
+            return 50;
+        }
 
         @Override
         public String name() {
@@ -175,6 +182,28 @@ class PinMeterTest {
             assertThat(recorder.sizes).containsOnlyKeys(kept);
             fetcher.collect();
             assertThat(fetcher.hasAll(small)).isTrue();
+        }
+    }
+
+    @Test
+    void aPinOnEveryPeerStopsFetchingAtTheHighWaterMark() throws Exception {
+        try (TestNode source = node("source");
+                TestNode small = new TestNode(network, folder.resolve("small"), Map.of("storage.max", "100KB"))) {
+            small.services.put(SizeRecorder.class, recorder);
+            new WantedPins().serve(small);
+            small.ipfs.connect(source.ipfs.id().join().addresses()).join();
+            PinOptions everywhere = PinOptions.builder().replication(-1, -1).build();
+            Pin fits = Pin.of(source.put(TestNode.file(1, 40_000, ImportOptions.DEFAULT)), everywhere);
+            List<Block> more = TestNode.file(2, 20_000, ImportOptions.DEFAULT);
+            Pin beyond = Pin.of(source.put(more), everywhere);
+
+            small.ipfs.pin(fits).join();
+            assertThatThrownBy(() -> small.ipfs.pin(beyond).join()).hasMessageContaining("high-water mark of 50%");
+            assertThat(small.ipfs.stat().join().repoBytes()).isLessThan(50_000);
+
+            small.ipfs.unpin(fits.cid()).join();
+            small.ipfs.pin(beyond).join();
+            assertThat(small.hasAll(more)).as("garbage gives way").isTrue();
         }
     }
 }

@@ -44,6 +44,7 @@ public final class BlockWriter {
     public static void write(Cursor<Block> from, boolean isVerified, Blockstore store, BooleanSupplier stop) {
         HeldBlocks held = store.holds().open();
         long begun = store.pendingPins().streamStarted();
+        long disks = store.damage().disks().revision();
         boolean complete = false;
         try {
             long blocks = 0;
@@ -73,6 +74,9 @@ public final class BlockWriter {
                 store.pendingPins().hold(held);
             }
             store.sync();
+            if (store.damage().disks().revision() != disks) {
+                requireAvailable(held, store);
+            }
             complete = !stop.getAsBoolean();
         } finally {
             store.pendingPins().streamEnded(begun, complete);
@@ -81,6 +85,16 @@ public final class BlockWriter {
                 store.syncUnlogged();
             }
         }
+    }
+
+    /** Only one of the writers that a failing disk affects gets an error from its sync. */
+    private static void requireAvailable(HeldBlocks held, Blockstore store) {
+        held.forEach(store.datastore(), some -> {
+            if (some.stream().anyMatch(cid -> store.damage().disks().hasLost(cid.multihash()))) {
+                throw new ClusterException(
+                        ErrorCode.STORAGE, "a disk failed while the blocks were being stored; add the content again");
+            }
+        });
     }
 
     private static void put(List<Block> group, Blockstore store, HeldBlocks held, long total) {

@@ -61,7 +61,7 @@ public final class Blockstore {
     private final BlockReader reader;
     private final GcHolds holds;
     private final PendingPinHolds pendingPins;
-    private final GarbageLedger garbage = new GarbageLedger();
+    private final GarbageLedger garbage;
     private final BlockTotals totals;
     private final BlockRemover remover;
     private volatile boolean closed;
@@ -87,6 +87,7 @@ public final class Blockstore {
         this.limit = limit;
         this.damage = damage;
         this.onNewBlock = onNewBlock;
+        garbage = new GarbageLedger(datastore);
         reader = new BlockReader(datastore, damage, lock, () -> unsynced);
         holds = new GcHolds(datastore, lock, garbage);
         pendingPins = new PendingPinHolds(datastore, nanoTime, lock, garbage);
@@ -102,9 +103,9 @@ public final class Blockstore {
         return datastore;
     }
 
-    /** The size of all blocks and its limit, which is {@code storage_max} or less if the disk lacks the free space. */
+    /** The size of all blocks and its limit, which is {@code storage_max} or less if the disks lack the free space. */
     public RepoStat stat() {
-        return limit.stat(bytes(), datastore.availableBytes());
+        return limit.stat(bytes(), datastore.availableBytes(), damage.disks().remainingCapacityBytes());
     }
 
     /** The problem that is reported while the storage limit is reached. */
@@ -230,6 +231,9 @@ public final class Blockstore {
 
     private void put(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged) {
         List<Block> present = new ArrayList<>();
+        if (held != null && held.highWaterPercent() > 0) {
+            limit.awaitSpaceBelow(this, all, held.highWaterPercent());
+        }
         limit.retryingWhenFull(this, all, held != null, () -> write(all, held, isUnlogged, present));
         List<Block> damaged =
                 present.stream().filter(block -> stored(block.cid()) == null).toList();
@@ -285,6 +289,8 @@ public final class Blockstore {
             }
             if (held == null) {
                 garbage.cached(freshBytes);
+            } else if (!fresh.isEmpty()) {
+                held.mayLeaveGarbage();
             }
         } finally {
             lock.unlock();
@@ -305,11 +311,14 @@ public final class Blockstore {
         }
     }
 
-    /** Overwrites a damaged block; neither {@code storage_max} nor a full disk prevents it. Called under the lock. */
+    /**
+     * Overwrites a damaged block regardless of {@code storage_max}. A corrupt one may use the reserve of a full disk, which the blocks of
+     * a failed disk would exhaust. Called under the lock.
+     */
     private void replace(Block block) {
         Multihash hash = block.cid().multihash();
         boolean isCounted = reader.entry(hash) != null;
-        WriteBatch batch = new WriteBatch(Purpose.RECORDS)
+        WriteBatch batch = (damage.disks().hasLost(hash) ? new WriteBatch() : new WriteBatch(Purpose.RECORDS))
                 .put(Space.BLOCKS, hash.bytes(), block.data())
                 .put(Space.NODE, NodeRows.block(hash), NodeRows.entry(block.cid(), block.data()))
                 .delete(Space.NODE, NodeRows.unsynced(hash));

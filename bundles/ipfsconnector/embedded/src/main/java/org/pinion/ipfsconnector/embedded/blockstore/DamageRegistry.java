@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the blocks and pins that are known to be damaged, across restarts. There is no index from blocks to pins, so
- * a damaged block is <em>unlocated</em> until an audit has walked all pins. Thread-safe.
+ * Records the blocks and pins that are known to be damaged, across restarts. The blocks of {@link DiskFaults} count as
+ * damaged too. A damaged block is <em>unlocated</em> until an audit has found its pins. Thread-safe.
  */
 public final class DamageRegistry {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
@@ -40,12 +40,14 @@ public final class DamageRegistry {
 
     private final StoredKeySet blocks;
     private final StoredKeySet pins;
+    private final DiskFaults disks;
     private final InstantSource clock;
     private final Listener listener;
     private final AtomicLong epoch = new AtomicLong(1);
     private final AtomicLong generation = new AtomicLong(1);
     private volatile long auditedGeneration;
     private volatile boolean recordUnreadable;
+    private volatile boolean foundCorruption;
     private volatile Instant since;
 
     /** Notified on the thread that made the change, possibly under a lock; must not block. */
@@ -68,10 +70,21 @@ public final class DamageRegistry {
     public DamageRegistry(Datastore datastore, InstantSource clock, Listener listener) {
         blocks = new StoredKeySet(datastore, NodeRows.DAMAGED_BLOCK);
         pins = new StoredKeySet(datastore, NodeRows.DAMAGED_PIN);
+        disks = new DiskFaults(datastore, listener::blockChanged);
+        foundCorruption = blocks.size() > 0;
         recordUnreadable = pins.isIncomplete();
         this.clock = clock;
         this.listener = listener;
         since = clock.instant();
+    }
+
+    public DiskFaults disks() {
+        return disks;
+    }
+
+    /** False if failed disks explain all damage, which then says nothing about the blocks on the other disks. */
+    public boolean suggestsCorruption() {
+        return foundCorruption || disks.revision() == 0;
     }
 
     public boolean exists() {
@@ -80,17 +93,17 @@ public final class DamageRegistry {
 
     /** Changes whenever a walk that began earlier may have passed a block that is now known to be damaged. */
     public long epoch() {
-        return epoch.get();
+        return epoch.get() + disks.revision();
     }
 
     /** Changes whenever an audit that began earlier may have missed a damaged pin. */
     public long generation() {
-        return generation.get();
+        return generation.get() + disks.revision();
     }
 
     /** Records that a pin was written after a walk that began in the given epoch; audits since then have missed it. */
     public void pinAdded(long walkedIn) {
-        if (walkedIn != epoch.get()) {
+        if (walkedIn != epoch()) {
             generation.incrementAndGet();
             listener.blockChanged();
         }
@@ -98,10 +111,15 @@ public final class DamageRegistry {
 
     /** Whether there may be damaged pins that are not recorded yet. */
     public boolean isUnlocated() {
-        return recordUnreadable || (blocks.size() > 0 && auditedGeneration != generation.get());
+        return recordUnreadable || ((blocks.size() > 0 || disks.revision() > 0) && auditedGeneration != generation());
     }
 
-    /** Records that an audit that began in the given generation has walked all pins. */
+    /** Whether damaged pins were forgotten, which only a walk of all pins finds again. */
+    public boolean isRecordUnreadable() {
+        return recordUnreadable;
+    }
+
+    /** Records that an audit that began in the given generation has found all damaged pins. */
     public void audited(long begunIn) {
         auditedGeneration = begunIn;
         recordUnreadable = false;
@@ -113,7 +131,7 @@ public final class DamageRegistry {
     }
 
     public boolean hasBlock(Multihash hash) {
-        return blocks.size() > 0 && blocks.contains(NodeRows.damagedBlock(hash));
+        return (blocks.size() > 0 && blocks.contains(NodeRows.damagedBlock(hash))) || disks.hasLost(hash);
     }
 
     public boolean hasPin(Cid root) {
@@ -121,7 +139,11 @@ public final class DamageRegistry {
     }
 
     synchronized void addBlock(Multihash hash, String reason) {
+        if (disks.hasLost(hash)) {
+            return;
+        }
         begin();
+        foundCorruption = true;
         if (blocks.add(NodeRows.damagedBlock(hash))) {
             epoch.incrementAndGet();
             generation.incrementAndGet();
@@ -146,7 +168,7 @@ public final class DamageRegistry {
 
     /** Records that a check that began in the given epoch found the pin complete. */
     public synchronized void pinRepaired(Cid root, long checkedIn) {
-        if (checkedIn != epoch.get()) {
+        if (checkedIn != epoch()) {
             // an audit may have found newer damage while the pin was still recorded, so it has to run again
             generation.incrementAndGet();
         }
@@ -165,6 +187,7 @@ public final class DamageRegistry {
 
     private void begin() {
         if (!exists()) {
+            foundCorruption = false;
             since = clock.instant();
         }
     }
@@ -184,6 +207,12 @@ public final class DamageRegistry {
     }
 
     public void forEachBlock(Consumer<Multihash> action) {
+        forEachCorruptBlock(action);
+        disks.forEachLost(action);
+    }
+
+    /** Visits the damaged blocks other than those of {@link DiskFaults}. */
+    public void forEachCorruptBlock(Consumer<Multihash> action) {
         blocks.forEach(key -> action.accept(NodeRows.hashOf(key)));
     }
 
@@ -196,6 +225,8 @@ public final class DamageRegistry {
 
     /** The problem that is reported while there is damage. Never blocks. */
     public List<Problem> problems() {
+        // wakes the audit of an idle node whose disk has failed or returned
+        disks.revision();
         if (!exists()) {
             return List.of();
         }

@@ -13,24 +13,72 @@
  */
 package org.pinion.ipfsconnector.embedded.blockstore;
 
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records what garbage collection needs in order to skip useless work. Nothing here decides that a block is removed, so
- * an error can only keep garbage for longer. It is not stored: after a start the blockstore may contain any garbage,
- * whichever release wrote it. Thread-safe.
+ * an error can only keep garbage for longer. After a start the blockstore may contain any garbage, unless {@link
+ * #rememberIfCollected} has stored that it does not. Thread-safe.
  */
 public final class GarbageLedger {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+    /** Earlier releases, which would not keep this row current, delete all rows with its first letter at their start. */
+    private static final byte[] COLLECTED = "m/gc".getBytes(StandardCharsets.US_ASCII);
+
+    private final Datastore datastore;
     private final AtomicLong version = new AtomicLong(1);
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicLong uncompactedBytes = new AtomicLong();
     private volatile long collectedVersion;
+    private volatile boolean remembered;
 
-    GarbageLedger() {}
+    GarbageLedger(Datastore datastore) {
+        this.datastore = datastore;
+        try {
+            remembered = datastore.contains(Space.NODE, COLLECTED);
+        } catch (CorruptDataException unreadable) {
+            remembered = false;
+        }
+    }
 
     /** Records that blocks may have become garbage. Call it after the change. */
-    public void mayHaveGrown() {
+    public synchronized void mayHaveGrown() {
         version.incrementAndGet();
+        if (remembered) {
+            remembered = false;
+            write(new WriteBatch().delete(Space.NODE, COLLECTED));
+        }
+    }
+
+    /** Stores {@link #isCollected}, so that a node whose pins keep it above the watermark does not walk them after each start. */
+    public synchronized void rememberIfCollected() {
+        if (isCollected() && !remembered) {
+            remembered = true;
+            write(new WriteBatch(Purpose.MAKING_ROOM).put(Space.NODE, COLLECTED, NodeRows.NOTHING));
+        }
+    }
+
+    /** As {@link #isCollected}, also across a restart. It misses the blocks of adds and pins that the restart cut short. */
+    public boolean isProbablyCollected() {
+        return remembered || isCollected();
+    }
+
+    private void write(WriteBatch batch) {
+        try {
+            datastore.write(batch, Datastore.Durability.LATER);
+        } catch (ClusterException refused) {
+            LOG.debug("the state of garbage collection was not stored: {}", refused.getMessage());
+        }
     }
 
     /** Changes whenever blocks may have become garbage. */

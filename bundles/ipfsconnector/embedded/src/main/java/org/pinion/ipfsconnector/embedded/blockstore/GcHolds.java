@@ -62,6 +62,9 @@ public final class GcHolds {
         try {
             if (marks != null) {
                 marks.add(cid.multihash());
+                if (held != null) {
+                    held.mayLeaveGarbage();
+                }
             }
             return held == null || held.add(cid.toV1(), datastore);
         } finally {
@@ -94,7 +97,7 @@ public final class GcHolds {
         lock.lock();
         try {
             if (openHolds.remove(held) && !closed) {
-                if (!held.isHandedOver()) {
+                if (held.leavesGarbage()) {
                     garbage.mayHaveGrown();
                 }
                 held.clear(datastore);
@@ -112,6 +115,7 @@ public final class GcHolds {
         lock.lock();
         try {
             marks = filter;
+            openHolds.forEach(HeldBlocks::mayLeaveGarbage);
             openHolds.forEach(held -> held.recent().forEach(v1 -> filter.add(v1.multihash())));
         } finally {
             lock.unlock();

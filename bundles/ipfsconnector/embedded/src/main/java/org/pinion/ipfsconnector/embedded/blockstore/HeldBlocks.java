@@ -42,6 +42,8 @@ public final class HeldBlocks implements Keep {
     private final long id;
     private final Set<Cid> recent = new HashSet<>();
     private boolean spilled;
+    private boolean mayLeaveGarbage;
+    private volatile int highWaterPercent;
     private volatile boolean handedOver;
 
     HeldBlocks(GcHolds holds, long id) {
@@ -116,8 +118,23 @@ public final class HeldBlocks implements Keep {
         close();
     }
 
-    boolean isHandedOver() {
-        return handedOver;
+    /** Records that a block was stored under this hold, or that a collection spares its blocks. */
+    void mayLeaveGarbage() {
+        mayLeaveGarbage = true;
+    }
+
+    /** False for a pin that failed without fetching anything, whose retries would otherwise each cause a collection. */
+    boolean leavesGarbage() {
+        return mayLeaveGarbage && !handedOver;
+    }
+
+    /** Refuses blocks under this hold that would fill more than that share of the capacity; 0 for no such limit. */
+    public void stayBelow(int percent) {
+        highWaterPercent = percent;
+    }
+
+    int highWaterPercent() {
+        return highWaterPercent;
     }
 
     Set<Cid> recent() {

@@ -78,7 +78,35 @@ public final class StorageLimit {
         }
     }
 
+    /** Returns when the blocks fit below that share of the capacity, and throws if no such space can be freed. */
+    void awaitSpaceBelow(Blockstore store, Iterable<Block> blocks, int percent) {
+        RepoStat stat = store.stat();
+        long mark = (long) (stat.storageMaxBytes() / 100.0 * percent);
+        long all = 0;
+        for (Block block : blocks) {
+            all += block.data().length;
+        }
+        long wanted = stat.repoBytes() + all <= mark ? 0 : missingBytes(store, blocks);
+        if (wanted == 0 || stat.repoBytes() + wanted <= mark) {
+            return;
+        }
+        if (wanted > mark || !reclaimer.awaitSpace(wanted + stat.storageMaxBytes() - mark, true)) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    DISK_FULL + ": the IPFS node would have " + (store.bytes() + wanted) + " of its "
+                            + stat.storageMaxBytes() + " bytes, which is above the high-water mark of " + percent
+                            + "% (maintenance.sizes.high_water_percent); unpin content, add a disk or raise "
+                            + SETTING);
+        }
+    }
+
     private boolean awaitSpace(Blockstore store, Iterable<Block> blocks, boolean isForPin) {
+        long wanted = missingBytes(store, blocks);
+        // nothing is given up for a write that would not even fit into an empty store
+        return wanted <= maxBytes && reclaimer.awaitSpace(wanted, isForPin);
+    }
+
+    private static long missingBytes(Blockstore store, Iterable<Block> blocks) {
         Set<Multihash> distinct = new HashSet<>();
         long wanted = 0;
         for (Block block : blocks) {
@@ -86,8 +114,7 @@ public final class StorageLimit {
                 wanted += block.data().length;
             }
         }
-        // nothing is given up for a write that would not even fit into an empty store
-        return wanted <= maxBytes && reclaimer.awaitSpace(wanted, isForPin);
+        return wanted;
     }
 
     /** See {@link Blockstore#shortfall}; {@code available} is the free space of the disk. */
@@ -147,8 +174,10 @@ public final class StorageLimit {
      *
      * @param bytes the size of all blocks
      * @param available the free space of the disk, in bytes
+     * @param remaining see {@link DiskFaults#remainingCapacityBytes}
      */
-    RepoStat stat(long bytes, long available) {
-        return new RepoStat(bytes, available < maxBytes - bytes ? bytes + available : maxBytes);
+    RepoStat stat(long bytes, long available, long remaining) {
+        long limit = Math.min(maxBytes, Math.max(bytes, remaining));
+        return new RepoStat(bytes, available < limit - bytes ? bytes + available : limit);
     }
 }

@@ -61,15 +61,20 @@ final class AwaitedPins {
         tracker.get().statusAll(ALLOCATED_HERE).forEach(pin -> {
             boolean isPinned =
                     pin.status().status() == TrackerStatus.PINNED && repo.pins().depth(pin.cid()) != null;
-            if (isPinned || !store.contains(pin.cid())) {
+            if (isPinned || !wasStored(store, pin.cid())) {
                 return;
             }
             for (Root root : roots(pin.cid())) {
-                if (check.scan(root).damaged().isEmpty()) {
+                if (check.scan(root).damaged().stream().allMatch(cid -> wasStored(store, cid))) {
                     visit.scan(root);
                 }
             }
         });
+    }
+
+    /** A block on a failed disk may return and complete its DAG. */
+    private static boolean wasStored(Blockstore store, Cid cid) {
+        return store.contains(cid) || store.recordedEntry(cid.multihash()) != null;
     }
 
     private List<Root> roots(Cid cid) {

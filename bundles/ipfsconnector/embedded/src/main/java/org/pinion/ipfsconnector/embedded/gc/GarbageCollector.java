@@ -61,6 +61,8 @@ public final class GarbageCollector implements Cursor<Removed> {
 
     /** When the mark and the sweep are omitted, provided that no block can have become garbage since the last ones. */
     public enum Skip {
+        /** Nobody waits for the space, so what was known before a restart is good enough. */
+        ALSO_AFTER_RESTART,
         ALWAYS,
         /** Only a sweep can count the blocks that wait for their pin. */
         UNLESS_PINS_ARE_PENDING,
@@ -89,7 +91,10 @@ public final class GarbageCollector implements Cursor<Removed> {
         garbageVersion = store.garbage().version();
         seesAllBlocks = !store.hasUnsynced();
         boolean maySkip = skip == Skip.ALWAYS || (skip == Skip.UNLESS_PINS_ARE_PENDING && !arePinsPending);
-        passes = maySkip && store.garbage().isCollected() ? 0 : marker.passes();
+        boolean skips = skip == Skip.ALSO_AFTER_RESTART
+                ? store.garbage().isProbablyCollected()
+                : maySkip && store.garbage().isCollected();
+        passes = skips ? 0 : marker.passes();
         begun = true;
     }
 
@@ -154,6 +159,10 @@ public final class GarbageCollector implements Cursor<Removed> {
             LOG.info(
                     "garbage collection: {} blocks are kept until the pins of their adds arrive, for at most an hour",
                     pendingBlocks);
+        }
+        if (skip == Skip.ALSO_AFTER_RESTART && wasSkipped()) {
+            // a full disk would otherwise be compacted again and again
+            return;
         }
         try {
             GcCompaction.runIfWorthwhile(store);

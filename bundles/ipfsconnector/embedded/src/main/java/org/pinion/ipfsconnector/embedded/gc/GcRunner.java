@@ -110,7 +110,9 @@ final class GcRunner {
 
     /** Waits for the turn, and returns a collection that the caller must close. */
     Run start(NodeRepo repo, GcTrigger trigger) {
-        GarbageCollector.Skip skip = GarbageCollector.Skip.ALWAYS;
+        GarbageCollector.Skip skip = trigger == GcTrigger.WATERMARK
+                ? GarbageCollector.Skip.ALSO_AFTER_RESTART
+                : GarbageCollector.Skip.ALWAYS;
         if (trigger == GcTrigger.OPERATOR) {
             // only a walk of the pins ends the problems of a missing codec and of unreadable pins
             skip = repo.health().problems().isEmpty()

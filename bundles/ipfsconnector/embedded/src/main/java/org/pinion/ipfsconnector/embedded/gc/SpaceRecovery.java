@@ -60,7 +60,13 @@ final class SpaceRecovery {
             long cached = store.garbage().cachedBytes() - cachedBefore;
             RepoStat stat = store.stat();
             long excess = stat.repoBytes() - cached - settings.watermarkBytes(stat) + 1;
-            long needed = Math.max(settings.watermarkPercent() == 0 ? 0 : excess, requests.shortfallOfPins(store));
+            // a disk that is unmounted for a moment must not cost the trash
+            boolean keepsWatermark =
+                    settings.watermarkPercent() > 0 && !store.damage().disks().hasFailedDisk();
+            if (excess > 0) {
+                store.garbage().rememberIfCollected();
+            }
+            long needed = Math.max(keepsWatermark ? excess : 0, requests.shortfallOfPins(store));
             long margin = GcSettings.share(stat, MARGIN_PERCENT);
             if (needed <= 0 || releases == MAX_RELEASES) {
                 return freed > margin / 2;

@@ -52,8 +52,8 @@ final class PinRepair {
     }
 
     /**
-     * Returns when the pin is complete or removed, or the repair is cancelled. Every block of the pin is read before it
-     * counts as complete, because damage seldom affects only one.
+     * Returns when the pin is complete or removed, or the repair is cancelled. After corruption, every block of the pin is read
+     * before it counts as complete, because that seldom affects only one.
      *
      * @param started receives each walk before it runs
      * @throws ClusterException as {@link PinWalk#run}; {@code STORAGE} if the pin keeps getting damaged
@@ -75,7 +75,12 @@ final class PinRepair {
                                 + " times; check this disk");
             }
             try (HeldBlocks held = blocks.holds().open()) {
-                PinWalk walk = walks.create(held, watch, over);
+                // a disk that returns may bring the blocks for which the walk is waiting
+                long disks = blocks.damage().disks().revision();
+                PinWalk walk = walks.create(
+                        held,
+                        watch,
+                        () -> over.getAsBoolean() || blocks.damage().disks().revision() != disks);
                 started.accept(walk);
                 running.put(walk, cid);
                 try {
@@ -97,7 +102,8 @@ final class PinRepair {
             }
         });
         try {
-            PinScan.Result result = scan.readingAll(true).scan(root);
+            PinScan.Result result =
+                    scan.readingAll(blocks.damage().suggestsCorruption()).scan(root);
             if (result.damaged().isEmpty() && result.codecFault() == null) {
                 blocks.sync();
                 health.repaired(root, epoch);

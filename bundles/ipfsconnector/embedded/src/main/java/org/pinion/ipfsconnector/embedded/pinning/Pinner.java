@@ -140,6 +140,10 @@ public final class Pinner {
             if (isNew) {
                 walk.limitDepth();
             }
+            if (sizes != null && pin.isEverywhere()) {
+                // no allocation has checked the space for this copy
+                held.stayBelow(sizes.highWaterPercent());
+            }
             WalkMeter meter = new WalkMeter(cid, isNew ? guards.sizeLimit(pin) : SizeLimit.NONE);
             walk.countWith(meter);
             watch(cid, walk, result);

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +55,8 @@ import org.slf4j.LoggerFactory;
 public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
     private static final int MAX_REPAIRS = 8;
+    /** A failed disk damages pins faster than the tracker takes them; the audit reports the rest one by one. */
+    private static final int MAX_NOTIFICATIONS = 64;
     /** Damage that is found within this time shares one audit. */
     private static final Duration DEBOUNCE = Duration.ofMillis(100);
 
@@ -66,6 +69,7 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
     private final Workers workers;
     private final Job audits;
     private final Job repairs;
+    private final Semaphore notifications = new Semaphore(MAX_NOTIFICATIONS);
 
     // the steps of each job since the damage last changed
     private final AtomicLong auditAttempts = new AtomicLong();
@@ -110,7 +114,13 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
     @Override
     public void pinChanged(Cid root) {
         try {
-            lane.execute(() -> recover(root));
+            lane.execute(() -> {
+                if (notifications.tryAcquire()) {
+                    recover(root).whenComplete((notified, failure) -> notifications.release());
+                } else {
+                    trackerBehind.set(true);
+                }
+            });
         } catch (RejectedExecutionException full) {
             trackerBehind.set(true);
         }
@@ -180,14 +190,7 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
         Blockstore blocks = repo.blocks();
         if (damage.isUnlocated()) {
             long generation = damage.generation();
-            // a pin that cannot be listed, or whose codec is missing, may need the block too
-            AtomicBoolean decoded = new AtomicBoolean(true);
-            boolean listed = repo.health().scanAll(new PinScan(blocks, cid -> {}), (root, result) -> {
-                if (result.codecFault() != null) {
-                    decoded.set(false);
-                }
-            });
-            if (listed && decoded.get()) {
+            if ((!damage.isRecordUnreadable() && repo.health().locateDamage()) || walkAllPins(repo)) {
                 damage.audited(generation);
             }
         }
@@ -196,7 +199,7 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
         }
         damage.persist();
         if (rereads || damage.affectsNoPin()) {
-            damage.forEachBlock(hash -> {
+            damage.forEachCorruptBlock(hash -> {
                 if (Thread.currentThread().isInterrupted()) {
                     throw new CancellationException();
                 }
@@ -205,6 +208,17 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
                 }
             });
         }
+    }
+
+    /** Returns false if a pin could not be listed or lacks its codec, because it may need a damaged block too. */
+    private static boolean walkAllPins(NodeRepo repo) {
+        AtomicBoolean decoded = new AtomicBoolean(true);
+        boolean listed = repo.health().scanAll(new PinScan(repo.blocks(), cid -> {}), (root, result) -> {
+            if (result.codecFault() != null) {
+                decoded.set(false);
+            }
+        });
+        return listed && decoded.get();
     }
 
     private void notifyTracker(DamageRegistry damage) {
