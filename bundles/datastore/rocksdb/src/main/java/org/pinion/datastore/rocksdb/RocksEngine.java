@@ -13,7 +13,10 @@
  */
 package org.pinion.datastore.rocksdb;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -60,13 +63,20 @@ final class RocksEngine implements AutoCloseable {
      *
      * @param uncompacted the spaces that the engine must not compact by itself
      */
-    static RocksEngine open(Path folder, Settings settings, Set<Space> uncompacted) throws RocksDBException {
+    static RocksEngine open(Path folder, Settings settings, Set<Space> uncompacted)
+            throws RocksDBException, IOException {
         List<String> names = familyNames(folder);
         Stream.of(Space.values())
                 .map(RocksEngine::familyName)
                 .filter(name -> !names.contains(name))
                 .forEach(names::add);
-        Tuning tuning = new Tuning(settings);
+        long tableBytes = 0;
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(folder, "*.sst")) {
+            for (Path table : tables) {
+                tableBytes += table.toFile().length();
+            }
+        }
+        Tuning tuning = new Tuning(settings, tableBytes);
         try {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             DBOptions options = tuning.database(folder.toFile().getTotalSpace());
@@ -87,7 +97,7 @@ final class RocksEngine implements AutoCloseable {
     /** Opens without changing any file; the options say how much damage is tolerated. */
     static RocksEngine openReadOnly(Path folder, Settings settings, OptionsChoice choice) throws RocksDBException {
         List<String> names = familyNames(folder);
-        Tuning tuning = new Tuning(settings);
+        Tuning tuning = new Tuning(settings, 0);
         try {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             DBOptions options = choice.of(tuning).setCreateIfMissing(false);

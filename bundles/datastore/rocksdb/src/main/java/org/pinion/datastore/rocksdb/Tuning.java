@@ -59,14 +59,28 @@ final class Tuning implements AutoCloseable {
     /** The part of the cache in which rows cannot displace indexes and filters. */
     private static final double INDEX_SHARE = 0.8;
 
+    /**
+     * From this size of all tables on, their indexes and filters would take more than about 100 MB of memory. Partitioning them
+     * bounds that, but makes a lookup 50 to 90% slower.
+     */
+    static final long LARGE_TABLE_BYTES = 4096 * MIB;
+
+    /** Half the size of a table, so that a store can double before it has to reopen tables for its lookups. */
+    private static final long BYTES_PER_OPEN_FILE = 32 * MIB;
+
+    private static final int MAX_DEFAULT_OPEN_FILES = 8192;
+
+    private final long tableBytes;
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Settings settings;
     private final Cache cache;
     private final BloomFilter filter;
 
-    Tuning(Settings settings) {
+    /** {@code tableBytes} is the size of the store's tables; a read-only opening can pass 0. */
+    Tuning(Settings settings, long tableBytes) {
+        this.tableBytes = tableBytes;
         this.settings = settings;
-        cache = own(new LRUCache(settings.cacheBytes(), -1, false, INDEX_SHARE));
+        cache = own(new LRUCache(settings.cacheBytes(), -1, false, isLarge() ? INDEX_SHARE : 0));
         filter = own(new BloomFilter(10, false));
     }
 
@@ -80,7 +94,7 @@ final class Tuning implements AutoCloseable {
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-                .setMaxOpenFiles(settings.maxOpenFiles())
+                .setMaxOpenFiles(maxOpenFiles())
                 .setMaxBackgroundJobs(2)
                 // records are small: to share them out among threads takes longer than to insert them
                 .setAllowConcurrentMemtableWrite(false)
@@ -97,6 +111,17 @@ final class Tuning implements AutoCloseable {
                 .setMaxLogFileSize(MIB)
                 // it is what lets the engine go on by itself when a full disk has room again
                 .setSstFileManager(own(new SstFileManager(Env.getDefault())));
+    }
+
+    private boolean isLarge() {
+        return tableBytes >= LARGE_TABLE_BYTES;
+    }
+
+    private int maxOpenFiles() {
+        int configured = settings.maxOpenFiles();
+        return isLarge() && configured == Settings.DEFAULT.maxOpenFiles()
+                ? (int) Math.min(MAX_DEFAULT_OPEN_FILES, configured + tableBytes / BYTES_PER_OPEN_FILE)
+                : configured;
     }
 
     /**
@@ -140,13 +165,15 @@ final class Tuning implements AutoCloseable {
                 .setBlockCache(cache)
                 .setFilterPolicy(filter)
                 .setFormatVersion(5)
-                // An open table holds only the top level of its index and filter. Their partitions are in the
-                // cache, so memory does not grow with the rows.
-                .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true)
-                .setCacheIndexAndFilterBlocks(false)
-                .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setPinL0FilterAndIndexBlocksInCache(true);
+                // Whole indexes and filters would push each other out of a small cache.
+                .setCacheIndexAndFilterBlocks(false);
+        if (isLarge()) {
+            // An open table holds only the top level of its index and filter; the partitions are in the cache.
+            table.setIndexType(IndexType.kTwoLevelIndexSearch)
+                    .setPartitionFilters(true)
+                    .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                    .setPinL0FilterAndIndexBlocksInCache(true);
+        }
         return own(new ColumnFamilyOptions())
                 .setWriteBufferSize(memtableBytes)
                 .setMaxWriteBufferNumber(2)

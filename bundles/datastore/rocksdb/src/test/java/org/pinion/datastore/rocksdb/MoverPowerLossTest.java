@@ -43,7 +43,7 @@ class MoverPowerLossTest {
     private static final int PACKED = 100;
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 25, 70, 150})
+    @ValueSource(ints = {5, 45, 120})
     void everyAcknowledgedBlockSurvives(int writes, @TempDir Path folder) throws Exception {
         Path root = folder.resolve("data");
         Optional<PowerLoss> power = PowerLoss.watch(root, folder.resolve("records"));

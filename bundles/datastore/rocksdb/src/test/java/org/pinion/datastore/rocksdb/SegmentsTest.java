@@ -25,6 +25,7 @@ import static org.pinion.itests.testkit.contract.ScanResult.value;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -44,6 +45,7 @@ import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
 
 class SegmentsTest {
@@ -89,6 +91,23 @@ class SegmentsTest {
 
         Files.delete(files.segment(1100));
         assertThatThrownBy(test::restart).hasMessageContainingAll("packs/001/1100.seg", "Nothing was changed");
+    }
+
+    @Test
+    void onlyALargeStorePartitionsItsIndexesAndKeepsMoreTablesOpen() throws IOException {
+        test.open().put(0, 5);
+        test.close();
+        assertThat(options()).contains("max_open_files=256").doesNotContain("partition_filters=true");
+
+        DiskFaults.truncate(test.folder.resolve("000999.sst"), Tuning.LARGE_TABLE_BYTES);
+        test.open().put(5, 10);
+        assertThat(options()).contains("max_open_files=384", "partition_filters=true");
+
+        test.open().assertHas(IntStream.range(0, 10));
+    }
+
+    private String options() throws IOException {
+        return Files.readString(Collections.max(StoreFolder.list(test.folder, "OPTIONS-\\d+")));
     }
 
     @Test
