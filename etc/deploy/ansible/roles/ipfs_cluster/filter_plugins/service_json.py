@@ -39,12 +39,13 @@ RENAMED = {
     "listen_multiaddresses": "listen_multiaddress",
     "pin_recover_internval": "pin_recover_interval",
 }
-# These decide who can reach and join a peer, so an existing peer keeps its values whatever a new one gets.
+# These decide who can reach and join a peer or its cluster, so an existing peer keeps its values whatever a new one gets.
 KEPT = (
     ("cluster", "peer_addresses"),
     ("cluster", "closed_until_joined"),
     ("consensus", "crdt", "trusted_peers"),
     ("consensus", "crdt", "admit_by_secret"),
+    ("consensus", "crdt", "compaction_interval"),
     ("api", "restapi", "cors_allowed_origins"),
     ("api", "restapi", "allowed_hosts"),
     ("api", "pinsvcapi", "allowed_hosts"),

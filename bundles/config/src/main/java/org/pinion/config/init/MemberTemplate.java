@@ -127,6 +127,7 @@ public record MemberTemplate(
         return mustAgree(section, key)
                 || POLICIES.contains(section.label())
                 || section.label().equals(OIDC)
+                || (section.label().equals(CRDT) && key.path().equals("compaction_interval"))
                 || (section.label().equals(EMBEDDED) && NODE_PRIVACY.contains(key.path()))
                 || (section.equals(Schema.CLUSTER) && HOST_PRIVACY.contains(key.path()));
     }

@@ -69,7 +69,7 @@ public final class FollowerTemplateBuilder {
                             "monitor_ping_interval",
                             "mdns_interval",
                             "disable_repinning")),
-            Map.entry(CRDT, List.of("cluster_name", "rebroadcast_interval", "peerset_metric")),
+            Map.entry(CRDT, List.of("cluster_name", "rebroadcast_interval", "peerset_metric", "compaction_interval")),
             Map.entry("monitor.pubsubmon", List.of("check_interval")),
             Map.entry("allocator.balanced", List.of("allocate_by")),
             Map.entry("informer.disk", List.of("metric_ttl", "metric_type")),

@@ -48,7 +48,7 @@ final class ShippedTables {
             case "job-pauses", "peer-states", "repair", "members", "removed-members" ->
                 new TablePolicy(TablePolicy.Restore.SKIP, true);
             case "rebalance", "sealing-holders", "webhooks-disabled" -> PASSING;
-            case "token-uses", RecoverySecrets.TABLE -> ADD_MISSING;
+            case "token-uses", "history-readers", RecoverySecrets.TABLE -> ADD_MISSING;
             case ApiAuthentication.TABLE -> new TablePolicy(TablePolicy.Restore.ADD_MISSING, true);
             case NAMES -> ofName(key);
             case "users", "tokens", "requests", "quotas", "webhooks", TrustRecord.INVITERS_TABLE -> TablePolicy.DEFAULT;

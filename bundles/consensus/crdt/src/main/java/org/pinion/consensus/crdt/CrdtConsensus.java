@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -146,6 +147,7 @@ public final class CrdtConsensus
     private final HeadsTopic topic;
     private final BlockExchange exchange;
     private final CrdtPeer peer;
+    private final Function<Duration, CompactionJob> compactionJobs;
     private final Parts parts;
     private final Part<Datastore> datastore;
     private final Part<PinState> pins;
@@ -158,6 +160,7 @@ public final class CrdtConsensus
     private volatile CrdtSettings settings;
     private volatile boolean follower;
     private volatile boolean closed;
+    private volatile @Nullable CompactionJob compaction;
     /** The storage that {@link #peer} currently uses. Confined to the lane. */
     private @Nullable ReplicaStorage storage;
 
@@ -237,6 +240,21 @@ public final class CrdtConsensus
         config.listen(this::configChanged);
         partsChanged();
         configChanged();
+        compactionJobs =
+                interval -> new CompactionJob(new Parts(context), executors, peer, topic, interval, this::otherPeers);
+        compactEvery(settings.compactionInterval());
+    }
+
+    /** Replaces the job of automatic compaction; with zero there is none. */
+    private void compactEvery(Duration interval) {
+        CompactionJob before = compaction;
+        if (before != null && before.interval().equals(interval)) {
+            return;
+        }
+        if (before != null) {
+            before.close();
+        }
+        compaction = interval.isZero() ? null : compactionJobs.apply(interval);
     }
 
     /** Applies changed intervals, limits, batching and trusted peers immediately. */
@@ -250,6 +268,7 @@ public final class CrdtConsensus
         trust.configure(changed);
         topic.trustChanged(peer::received);
         peer.configure(changed, follower);
+        compactEvery(changed.compactionInterval());
     }
 
     private void partsChanged() {
@@ -376,10 +395,22 @@ public final class CrdtConsensus
 
     @Override
     public CompletionStage<HistoryReport> compact(boolean dryRun, boolean force) {
+        Set<PeerId> others = otherPeers();
+        CompactionJob automatic = compaction;
+        if (automatic != null) {
+            others.addAll(automatic.readers());
+            if (force && !dryRun) {
+                automatic.forgetReaders();
+            }
+        }
+        return new CompactionRequest(peer, host.peerstore(), datastore::now, streams).run(others, dryRun, force);
+    }
+
+    private Set<PeerId> otherPeers() {
         Set<PeerId> others = new TreeSet<>(peers());
         settings.trustedPeers().stream().filter(trust::isTrusted).forEach(others::add);
         others.remove(self);
-        return new CompactionRequest(peer, host.peerstore(), datastore::now, streams).run(others, dryRun, force);
+        return others;
     }
 
     @Override
@@ -442,6 +473,7 @@ public final class CrdtConsensus
     @Deactivate
     public void close() {
         closed = true;
+        compactEvery(Duration.ZERO);
         host.unhandle(DagStream.PROTOCOL);
         host.unhandle(SnapshotRows.PROTOCOL);
         topic.unsubscribe();

@@ -47,8 +47,6 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.libp2p.api.Topic;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
@@ -374,14 +372,32 @@ final class CrdtPeer implements MergeTarget {
      * @param tombstoneSuperseded whether to tombstone superseded elements too; those tombstones are replicated to every peer
      */
     CompletionStage<DagCompaction> compact(boolean dryRun, boolean tombstoneSuperseded) {
+        return newCompaction(dryRun, tombstoneSuperseded).start();
+    }
+
+    /** Compacts the nodes up to a height in the background. Thread-safe. */
+    CompactionTask compactUpTo(long height) {
+        CompactionTask task = newCompaction(false, true);
+        task.startUpTo(height);
+        return task;
+    }
+
+    /** Returns the height of the DAG, or -1 while this peer is catching up. Thread-safe; blocks on the disk. */
+    long settledHeight() {
+        Replica here = replica;
+        return here == null || fetcher.isBehind() || here.isDirty() || here.hasPinsToAdopt()
+                ? -1
+                : here.heads().highest();
+    }
+
+    private CompactionTask newCompaction(boolean dryRun, boolean tombstoneSuperseded) {
         CompactionTask next = new CompactionTask(
                 lane, this::replica, this::announceWritten, dryRun, tombstoneSuperseded && !follower);
         CompactionTask before = compacting.getAndUpdate(old -> old == null || old.isDone() ? next : old);
         if (before != null && !before.isDone()) {
-            return CompletableFuture.failedFuture(new ClusterException(
-                    ErrorCode.UNAVAILABLE, "a compaction is already running; wait until it has finished"));
+            next.stop("a compaction is already running; wait until it has finished");
         }
-        return next.start();
+        return next;
     }
 
     private boolean next(Runnable task) {

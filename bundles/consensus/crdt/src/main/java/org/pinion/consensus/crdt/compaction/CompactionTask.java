@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.crdt.compaction;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +32,8 @@ public final class CompactionTask {
     /** How many recent nodes are kept, so that peers that were briefly offline can catch up without a snapshot. */
     private static final int KEPT_NODES = 1000;
 
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
     private final Lane lane;
     private final Supplier<@Nullable Replica> replicas;
     private final Consumer<Replica.Written> announce;
@@ -38,6 +41,7 @@ public final class CompactionTask {
     private final boolean tombstoneSuperseded;
     private final CompletableFuture<DagCompaction> done = new CompletableFuture<>();
     private long writtenNodes;
+    private volatile boolean paced;
 
     /**
      * Creates a task that has not started yet.
@@ -64,31 +68,81 @@ public final class CompactionTask {
         return done.isDone();
     }
 
-    /** Starts the compaction. Thread-safe. */
+    public CompletionStage<DagCompaction> result() {
+        return done;
+    }
+
+    /** Fails the task, which then runs no further step. Thread-safe. */
+    public void stop(String reason) {
+        done.completeExceptionally(new ClusterException(ErrorCode.UNAVAILABLE, reason));
+    }
+
+    /** Starts the compaction of the whole set. Thread-safe. */
     public CompletionStage<DagCompaction> start() {
         next(() -> {
-            Replica replica = replicas.get();
-            if (replica == null) {
-                throw new ClusterException(ErrorCode.UNAVAILABLE, "no datastore: nothing can be compacted");
-            }
-            if (tombstoneSuperseded && !dryRun) {
-                scanDag(replica, new SupersededElements(replica));
-            } else {
+            Replica replica = replica();
+            if (!tombstoneSuperseded || dryRun) {
                 compact(replica, new DagCompaction(replica, KEPT_NODES, dryRun));
+                return;
             }
+            SupersededElements superseded = new SupersededElements(replica);
+            scanDag(
+                    replica,
+                    superseded,
+                    () -> tombstonePage(replica, superseded::nextTombstones, () -> {
+                        DagCompaction compaction = new DagCompaction(replica, KEPT_NODES, false);
+                        compaction.discount(writtenNodes, superseded);
+                        return compaction;
+                    }));
         });
         return done;
     }
 
+    /** Starts a paced compaction of the stored nodes up to a height, which reads no other pins than theirs. Thread-safe. */
+    public void startUpTo(long height) {
+        paced = true;
+        next(() -> {
+            Replica replica = replica();
+            DagCompaction compaction = new DagCompaction(replica, KEPT_NODES, false);
+            if (!compaction.keepAbove(height)) {
+                done.complete(compaction);
+            } else if (tombstoneSuperseded) {
+                SupersededElements superseded = new SupersededElements(replica);
+                scanDag(
+                        replica,
+                        superseded,
+                        () -> tombstonePage(
+                                replica, () -> superseded.nextTombstones(compaction::prunes), () -> compaction));
+            } else {
+                compact(replica, compaction);
+            }
+        });
+    }
+
+    private Replica replica() {
+        Replica replica = replicas.get();
+        if (replica == null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "no datastore: nothing can be compacted");
+        }
+        return replica;
+    }
+
     private void next(Runnable step) {
-        try {
-            lane.execute(() -> {
-                try {
+        Runnable guarded = () -> {
+            try {
+                if (!isDone()) {
                     step.run();
-                } catch (RuntimeException e) {
-                    done.completeExceptionally(ClusterException.of(e));
                 }
-            });
+            } catch (RuntimeException e) {
+                done.completeExceptionally(ClusterException.of(e));
+            }
+        };
+        try {
+            if (paced) {
+                lane.schedule(PAUSE, guarded);
+            } else {
+                lane.execute(guarded);
+            }
         } catch (RejectedExecutionException e) {
             done.completeExceptionally(new ClusterException(ErrorCode.UNAVAILABLE, "the peer is shutting down"));
         }
@@ -100,27 +154,17 @@ public final class CompactionTask {
         }
     }
 
-    private void scanDag(Replica replica, SupersededElements superseded) {
+    private void scanDag(Replica replica, SupersededElements superseded, Runnable then) {
         requireCurrent(replica);
-        boolean more = superseded.scan();
-        next(() -> {
-            if (more) {
-                scanDag(replica, superseded);
-            } else {
-                tombstonePage(replica, superseded);
-            }
-        });
+        next(superseded.scan() ? () -> scanDag(replica, superseded, then) : then);
     }
 
-    private void tombstonePage(Replica replica, SupersededElements superseded) {
+    private void tombstonePage(
+            Replica replica, Supplier<@Nullable List<Delta.Element>> pages, Supplier<DagCompaction> then) {
         requireCurrent(replica);
-        List<Delta.Element> replaced = superseded.nextTombstones();
+        List<Delta.Element> replaced = pages.get();
         if (replaced == null) {
-            next(() -> {
-                DagCompaction compaction = new DagCompaction(replica, KEPT_NODES, false);
-                compaction.discount(writtenNodes, superseded);
-                compact(replica, compaction);
-            });
+            next(() -> compact(replica, then.get()));
             return;
         }
         if (!replaced.isEmpty()) {
@@ -128,7 +172,7 @@ public final class CompactionTask {
             writtenNodes += written.nodes().size();
             announce.accept(written);
         }
-        next(() -> tombstonePage(replica, superseded));
+        next(() -> tombstonePage(replica, pages, then));
     }
 
     private void compact(Replica replica, DagCompaction compaction) {

@@ -95,6 +95,18 @@ public final class DagCompaction {
         keepNewest(keep);
     }
 
+    /** Also keeps the nodes above a height. Returns false if that leaves nothing to prune. */
+    boolean keepAbove(long height) {
+        highest = Math.min(highest, height);
+        return highest > 0;
+    }
+
+    boolean prunes(DagNode node) {
+        return !kept.contains(node.hash())
+                && !heads.contains(node.hash())
+                && Long.compareUnsigned(node.delta().priority(), highest) <= 0;
+    }
+
     /** Excludes from the totals what was written only to tombstone superseded elements. */
     void discount(long writtenNodes, SupersededElements replaced) {
         nodes -= writtenNodes;
@@ -183,12 +195,9 @@ public final class DagCompaction {
                 }
                 from = keyAfter(row.key());
                 Multihash block = Multihash.ofBytes(row.key());
-                if (kept.contains(block) || heads.contains(block)) {
-                    continue;
-                }
                 DagNode node = DagNode.parse(block, row.value());
-                if (Long.compareUnsigned(node.delta().priority(), highest) <= 0) {
-                    size += row.value().length;
+                size += row.value().length;
+                if (prunes(node)) {
                     prune(batch, node);
                     gone.add(block);
                 }
@@ -233,9 +242,11 @@ public final class DagCompaction {
             bytes -= elements.stream().mapToInt(DeltaCodec::sizeIn).sum();
         }
         if (winner != null && isValue) {
-            int index = (int) node.delta().elements().subList(0, winner.index()).stream()
-                    .filter(other -> key.isText(other.key()))
-                    .count();
+            int index = elements.size() == 1
+                    ? 0
+                    : (int) node.delta().elements().subList(0, winner.index()).stream()
+                            .filter(other -> key.isText(other.key()))
+                            .count();
             batch.put(
                     Space.ELEMENTS,
                     CrdtRows.winner(key),

@@ -20,8 +20,10 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta.Element;
@@ -71,6 +73,7 @@ final class SupersededElements {
 
     private boolean isWhole = true;
     private byte @Nullable [] from = ELEMENTS;
+    private byte @Nullable [] nextNode = CrdtRows.NOTHING;
     private @Nullable SetKey lastKey;
     private long found;
     private long writtenBytes;
@@ -96,7 +99,8 @@ final class SupersededElements {
 
     /** Scans the next nodes for cut nodes; returns false when the scan is complete. */
     boolean scan() {
-        for (int i = 0; i < NODES_AT_ONCE; i++) {
+        int entries = 0;
+        for (int i = 0; i < NODES_AT_ONCE && entries < ELEMENTS_AT_ONCE; i++) {
             DagNode node = isWhole ? next.poll() : null;
             if (node == null) {
                 return false;
@@ -105,6 +109,7 @@ final class SupersededElements {
             if (next.isEmpty() && height > 0 && height < MAX_HEIGHT) {
                 cutHeights.set((int) height);
             }
+            entries += node.delta().elements().size();
             queued.remove(node.hash());
             node.parents().forEach(this::offer);
             if (node.parents().isEmpty()) {
@@ -151,6 +156,48 @@ final class SupersededElements {
         return replaced;
     }
 
+    /**
+     * As {@link #nextTombstones()}, but only for the keys whose winners are in the chosen stored nodes. The work is proportional to the
+     * stored history, not to the set.
+     */
+    @Nullable
+    List<Element> nextTombstones(Predicate<DagNode> chosen) {
+        if (nextNode == null) {
+            return null;
+        }
+        List<Element> replaced = new ArrayList<>();
+        try (Cursor<Row> rows = store.scan(Space.DAG, nextNode, null)) {
+            int entries = 0;
+            for (int i = 0; i < NODES_AT_ONCE && entries < ELEMENTS_AT_ONCE; i++) {
+                Row row = rows.next();
+                if (row == null) {
+                    nextNode = null;
+                    break;
+                }
+                nextNode = Arrays.copyOf(row.key(), row.key().length + 1);
+                DagNode node = DagNode.parse(Multihash.ofBytes(row.key()), row.value());
+                entries += node.delta().elements().size()
+                        + node.delta().tombstones().size();
+                if (chosen.test(node)) {
+                    node.delta().elements().stream()
+                            .map(Element::key)
+                            .distinct()
+                            .map(SetKey::of)
+                            .filter(key -> winsOverOthers(key, node))
+                            .forEach(key -> addTombstones(key, replaced));
+                }
+            }
+        }
+        return replaced;
+    }
+
+    private boolean winsOverOthers(SetKey key, DagNode node) {
+        Winner winner = set.winner(key);
+        return winner != null
+                && winner.block().equals(node.hash())
+                && set.elements(key).size() > 1;
+    }
+
     /** Takes a whole key, oldest first: an element returns to the frontier if it outlives the one that has seen it. */
     private void addTombstones(SetKey key, List<Element> replaced) {
         List<StoredElement> elements = new ArrayList<>(set.elements(key));
@@ -162,7 +209,10 @@ final class SupersededElements {
         elements.sort(Comparator.comparing(StoredElement::priority, Long::compareUnsigned));
         for (StoredElement element : elements) {
             if (isReplaced(new ElementId(key, element.block()), element.priority())) {
-                Element tombstone = Element.tombstone(key, element.block());
+                Element tombstone = Element.superseded(
+                        key,
+                        element.block(),
+                        Objects.requireNonNull(set.winner(key)).block());
                 replaced.add(tombstone);
                 found++;
                 writtenBytes += DeltaCodec.sizeIn(tombstone) + CrdtRows.tombstone(key, element.block()).length;

@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.crdt.dag;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * The changes that one DAG node carries.
  *
  * @param elements the keys that are set; their IDs are empty or hold a {@link Lineage}
- * @param tombstones the elements of other nodes that are removed; their values are empty except in a retraction
+ * @param tombstones the elements of other nodes that are removed; their values are empty except in a retraction and in compaction
  * @param priority the node's height in the DAG, starting at 1; unsigned
  */
 public record Delta(List<Element> elements, List<Element> tombstones, long priority) {
@@ -62,6 +63,21 @@ public record Delta(List<Element> elements, List<Element> tombstones, long prior
         /** Returns a tombstone for an amendment that has outlived an unpin. Its value tells it from one of compaction. */
         public static Element retraction(SetKey key, Multihash block) {
             return new Element(key.text(), tombstone(key, block).id, RETRACTION);
+        }
+
+        /** Returns a tombstone for an element that a later one supersedes. Its value is the fingerprint of that one. */
+        public static Element superseded(SetKey key, Multihash block, Multihash successor) {
+            return new Element(
+                    key.text(),
+                    tombstone(key, block).id,
+                    ByteBuffer.allocate(Long.BYTES)
+                            .putLong(Lineage.fingerprint(successor))
+                            .array());
+        }
+
+        /** Returns true if this tombstone names that node's element as the successor. */
+        public boolean isSupersededBy(Multihash block) {
+            return value.length == Long.BYTES && ByteBuffer.wrap(value).getLong() == Lineage.fingerprint(block);
         }
 
         public boolean isRetraction() {

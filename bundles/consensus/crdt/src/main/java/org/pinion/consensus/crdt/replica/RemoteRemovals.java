@@ -16,8 +16,10 @@ package org.pinion.consensus.crdt.replica;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -65,14 +67,22 @@ public final class RemoteRemovals {
     }
 
     /** Stages the marks for a merge that is not written yet. Plain puts and uncontested removals read nothing. */
-    void mark(WriteBatch batch, DeltaMerge.Outcome outcome) {
+    void mark(WriteBatch batch, Delta delta, DeltaMerge.Outcome outcome) {
+        Map<String, Delta.Element> annotated = new HashMap<>();
+        delta.tombstones().stream().filter(one -> one.value().length > 0).forEach(one -> annotated.put(one.key(), one));
         for (SetKey key : outcome.tombstones().keySet()) {
             Optional<SetView.Winner> winner = outcome.winners().get(key);
             boolean emptied =
                     winner != null && winner.isEmpty() && replica.operations().get(key) == null;
-            if (!emptied
-                    && !deadSources(key, outcome.elementsAfter(key, replica.set()))
-                            .isEmpty()) {
+            if (emptied) {
+                continue;
+            }
+            List<StoredElement> live = outcome.elementsAfter(key, replica.set());
+            Delta.Element tombstone = annotated.get(key.text());
+            // While the successor is live, a search could only find that this is a compaction.
+            boolean compacted =
+                    tombstone != null && live.stream().anyMatch(one -> tombstone.isSupersededBy(one.block()));
+            if (!compacted && !deadSources(key, live).isEmpty()) {
                 mark(batch, key);
             }
         }

@@ -350,7 +350,7 @@ public final class Replica {
                 removals.repeat(batch, key, () -> outcome.elementsAfter(key, set), changes);
             }
         });
-        remoteRemovals.mark(batch, outcome);
+        remoteRemovals.mark(batch, node.delta(), outcome);
         updates.apply(batch, node, outcome, changes);
         if (announced && !isWanted(block)) {
             // It becomes a head before its ancestors arrive, so that local writes in the meantime build on it.

@@ -87,7 +87,8 @@ public final class SnapshotRows implements AutoCloseable {
         }
         for (Row row = kept.next(); row != null; row = kept.next()) {
             Multihash block = Multihash.ofBytes(row.key());
-            if (!heads.contains(block) && !pruned.contains(block)) {
+            // A node that is pruned during the transfer is not among the pruned ones above, so it is named too.
+            if (!heads.contains(block)) {
                 sink.accept(other(block));
             }
         }

@@ -34,6 +34,7 @@ import org.pinion.spi.config.SectionValues;
  * @param repairInterval the time between attempts to fetch missing nodes; zero for only at the start
  * @param rebroadcastInterval the time between announcements of the heads, with 30% jitter
  * @param peersetMetric the metric that makes a peer a member while it is valid
+ * @param compactionInterval the time between automatic compactions; zero for none
  */
 public record CrdtSettings(
         String clusterName,
@@ -44,7 +45,8 @@ public record CrdtSettings(
         int maxQueueSize,
         Duration repairInterval,
         Duration rebroadcastInterval,
-        String peersetMetric) {
+        String peersetMetric,
+        Duration compactionInterval) {
     private static final String ANYONE = "*";
 
     public CrdtSettings {
@@ -65,7 +67,8 @@ public record CrdtSettings(
                 section.count("batching.max_queue_size"),
                 section.duration("repair_interval"),
                 section.duration("rebroadcast_interval"),
-                section.text("peerset_metric"));
+                section.text("peerset_metric"),
+                section.duration("compaction_interval"));
     }
 
     /** Returns true if operations are collected in the log before they form a node. */

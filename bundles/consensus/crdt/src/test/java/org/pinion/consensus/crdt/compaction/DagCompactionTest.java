@@ -212,6 +212,15 @@ class DagCompactionTest {
                 assertThat(peer.pinList()).as("seed %d", seed).isEqualTo(pins);
             }
             DagCompaction compaction = new DagCompaction(peer.replica, random.nextInt(6), false);
+            if (random.nextBoolean()
+                    && compaction.keepAbove(peer.replica.heads().maxHeight() - random.nextInt(4))) {
+                SupersededElements superseded = new SupersededElements(peer.replica);
+                while (superseded.scan()) {}
+                peer.replica
+                        .tombstoneSuperseded(superseded.nextTombstones(compaction::prunes))
+                        .nodes()
+                        .forEach(node -> all.put(node, peer.block(node)));
+            }
             while (compaction.step()) {
                 if (random.nextInt(4) == 0) {
                     ReplicaTest.write(peer, random, all);

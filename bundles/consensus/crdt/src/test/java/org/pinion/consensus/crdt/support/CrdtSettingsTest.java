@@ -49,7 +49,8 @@ class CrdtSettingsTest {
                         20,
                         Duration.ZERO,
                         Duration.ofSeconds(10),
-                        "tag:x"));
+                        "tag:x",
+                        Duration.ZERO));
         assertThat(CrdtSettings.of(properties).isBatching()).isTrue();
     }
 
