@@ -16,15 +16,14 @@ package org.pinion.cluster.pinning;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.ConsensusGateway;
@@ -40,9 +39,10 @@ import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ public final class ShardedPins {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final Duration READ = Duration.ofSeconds(10);
     private static final Duration READ_OWN = Duration.ofMinutes(2);
-    private static final int READS_AT_ONCE = 8;
+
     private static final int MAX_ATTEMPTS = 5;
     private static final int MAX_CALLS = 1024;
     /** Shards are pinned before the DAG that lists them, so younger shards may belong to an add that is in progress. */
@@ -66,6 +66,8 @@ public final class ShardedPins {
     private final ConsensusGateway gateway;
     private final Part<PinState> state;
     private final Part<IpfsBlocks> blocks;
+    private final Part<PinIndexes> indexes;
+    private final ShardIndex index;
     private final Workers workers;
     private final ShardCleanupJob cleanup;
 
@@ -74,6 +76,8 @@ public final class ShardedPins {
         this.gateway = gateway;
         state = peer.part(PinState.class);
         blocks = peer.part(IpfsBlocks.class);
+        indexes = peer.part(PinIndexes.class);
+        index = new ShardIndex(peer);
         workers = executors.workers("cluster.shards", 1, MAX_CALLS);
         cleanup = new ShardCleanupJob(peer, gateway, this, workers);
     }
@@ -125,10 +129,10 @@ public final class ShardedPins {
 
     /** The roots whose content includes a part. It reads every cluster DAG, and blocks. */
     List<Pin> roots(Pin part) {
-        return state.get()
-                .list(null)
-                .filter(pin -> pin.type() == PinType.META
-                        && readAll(pin, READ).stream().anyMatch(one -> one.cid().equals(part.cid())))
+        return indexes.get()
+                .find(PinQuery.ALL.withTypes(Set.of(PinType.META)), null)
+                .filter(pin ->
+                        readAll(pin, READ).stream().anyMatch(one -> one.cid().equals(part.cid())))
                 .take(Integer.MAX_VALUE);
     }
 
@@ -239,51 +243,21 @@ public final class ShardedPins {
                 && pinned.isAfter(executors.clock().instant().minus(ADDING));
     }
 
-    /**
-     * Reads the cluster DAGs of all other content, a few at a time, until a read fails or all shards are known to be in use.
-     * It is no throttled scan, because unpins wait for it.
-     */
+    /** Finds the shards that no cluster DAG lists except {@code own}. Call it on the worker. */
     Usage findUnused(List<Pin> shards, @Nullable Cid own) {
-        Set<Cid> free = new HashSet<>();
-        shards.forEach(shard -> free.add(shard.cid()));
-        ArrayDeque<DagRead> ahead = new ArrayDeque<>();
-        try (Cursor<Pin> pins = this.state.get().list(null)) {
-            for (Pin pin = pins.next(); !free.isEmpty(); pin = pin == null ? null : pins.next()) {
-                if (pin == null || ahead.size() == READS_AT_ONCE) {
-                    DagRead first = ahead.poll();
-                    if (first == null) {
-                        break;
-                    }
-                    List<Cid> links = first.links();
-                    if (links == null) {
-                        return new Usage(Set.of(), first.dag);
-                    }
-                    links.forEach(free::remove);
-                }
-                if (pin != null
-                        && pin.type() == PinType.CLUSTER_DAG
-                        && (own == null || !pin.cid().equals(own))) {
-                    ahead.add(new DagRead(pin.cid(), blocks.get().getBlock(pin.cid())));
-                }
-            }
-        } finally {
-            ahead.forEach(reading -> reading.block.toCompletableFuture().cancel(true));
+        Cid unread = shards.isEmpty() ? null : index.update();
+        if (unread != null) {
+            return new Usage(Set.of(), unread);
         }
-        return new Usage(free, null);
-    }
-
-    /** A running read of a cluster DAG from the IPFS node. */
-    private record DagRead(Cid dag, CompletionStage<byte[]> block) {
-        @Nullable
-        List<Cid> links() {
-            try {
-                return DagLinks.of(dag, Waits.await(block, READ, "reading it"));
-            } catch (ClusterException | IllegalArgumentException e) {
-                LOG.debug("cluster DAG {} cannot be read", dag, e);
-                block.toCompletableFuture().cancel(true);
-                return null;
-            }
-        }
+        return new Usage(
+                shards.stream()
+                        .map(Pin::cid)
+                        .filter(shard -> index.dagsOf(shard)
+                                .filter(dag -> !dag.equals(own))
+                                .take(1)
+                                .isEmpty())
+                        .collect(Collectors.toSet()),
+                null);
     }
 
     /** Records parts that may have no root, so that they are checked again later. */

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -211,6 +212,48 @@ class ShardedPinsTest {
         @Override
         public long approximateBytes(Space space) {
             return 0;
+        }
+    }
+
+    @Test
+    void anUnpinReadsOnlyTheClusterDagsThatAreNew() {
+        for (int i = 0; i < 30; i++) {
+            content(100 + i, null, 1000 + i);
+        }
+        Fakes.now(pinset.unpin(cid(100)));
+        blocks.clear();
+        fakes.state.listings = 0;
+        content(1, null, 11, 12, 1001);
+        content(2, null, 12);
+
+        Fakes.now(pinset.unpin(cid(1)));
+
+        assertThat(fakes.state.pins).doesNotContainKey(cid(11)).containsKeys(cid(12), cid(1001));
+        assertThat(fakes.state.listings).isZero();
+    }
+
+    @Test
+    void theIndexOfShardsAgreesWithThePinnedContentThroughRestartsAndImports() {
+        Random random = new Random(5);
+        Map<Cid, int[]> pinned = new TreeMap<>();
+        for (int round = 0; round < 200; round++) {
+            int[] shards = random.ints(2, 10, 16).toArray();
+            Cid dag = content(1, null, shards);
+            if (pinned.put(dag, shards) != null) {
+                pinned.remove(dag);
+                fakes.state.pins.remove(dag);
+            }
+            if (random.nextInt(20) == 0) {
+                fakes.state.newEpoch();
+            }
+            if (random.nextInt(3) == 0) {
+                ShardIndex index = new ShardIndex(fakes.peer);
+                assertThat(index.update()).isNull();
+                assertThat(index.dagsOf(cid(shards[0])).take(100))
+                        .isEqualTo(pinned.keySet().stream()
+                                .filter(one -> Arrays.stream(pinned.get(one)).anyMatch(shard -> shard == shards[0]))
+                                .toList());
+            }
         }
     }
 }
