@@ -69,6 +69,7 @@ final class PinsetBackupJob implements ProblemSource {
     private final Part<PinState> state;
     private final Part<PinText> text;
     private final RecordBackup records;
+    private final BackupStamp stamp;
     private final LastingProblem problem;
     private final Lane lane;
     private BackupSettings planned = BackupSettings.NONE;
@@ -82,6 +83,7 @@ final class PinsetBackupJob implements ProblemSource {
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);
         records = new RecordBackup(peer.part(ClusterRecords.class), peer.part(RecordText.class));
+        stamp = new BackupStamp(peer);
         problem = new LastingProblem(ProblemCodes.BACKUP_FAILED, Duration.ZERO, executors);
         // A lane of the job itself would be interrupted at shutdown, perhaps while the files are rotated.
         lane = executors.lane("cluster.backups", 16);
@@ -151,6 +153,12 @@ final class PinsetBackupJob implements ProblemSource {
     /** Writes one backup, unless there are neither pins nor records. */
     private void backUp(JobRun run) throws IOException {
         Path newest = file(0);
+        String revision = stamp.revision();
+        if (stamp.matches(revision, newest)) {
+            run.progress(ReportTexts.pins(state.get().size()));
+            confirm(newest, revision);
+            return;
+        }
         Path part = newest.resolveSibling("pins.part");
         DurableFiles.createDirectories(newest.resolveSibling(".").normalize());
         try {
@@ -161,8 +169,7 @@ final class PinsetBackupJob implements ProblemSource {
             verify(part, count);
             run.progress(ReportTexts.pins(count));
             if (Files.exists(newest) && Files.mismatch(newest, part) < 0 && RecordBackup.areEqual(newest, part)) {
-                Files.setLastModifiedTime(
-                        newest, FileTime.from(executors.clock().instant()));
+                confirm(newest, revision);
                 return;
             }
             DurableFiles.sync(part);
@@ -174,12 +181,19 @@ final class PinsetBackupJob implements ProblemSource {
             }
             RecordBackup.move(part, newest);
             DurableFiles.rename(part, newest);
+            stamp.save(revision, newest);
             removeBeyond(planned.keep());
             LOG.info("saved {} pins to {}", count, newest);
         } finally {
             Files.deleteIfExists(part);
             RecordBackup.delete(part);
         }
+    }
+
+    /** The time of the newest backup says when it was last known to be current. */
+    private void confirm(Path newest, @Nullable String revision) throws IOException {
+        Files.setLastModifiedTime(newest, FileTime.from(executors.clock().instant()));
+        stamp.save(revision, newest);
     }
 
     /** Removes the backups that are left from a higher {@code keep} setting. */

@@ -41,7 +41,7 @@ final class RecordBackup {
         this.text = text;
     }
 
-    private static Path beside(Path pins) {
+    static Path beside(Path pins) {
         return pins.resolveSibling(pins.getFileName() + RecordText.FILE_SUFFIX);
     }
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -39,6 +40,7 @@ import org.pinion.spi.config.BackupSettings;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.records.ClusterRecord;
@@ -59,6 +61,8 @@ class PinsetBackupJobTest {
     @BeforeEach
     void aFolderAndATextOfPins() {
         fakes.services.put(PeerFolder.class, new Folder(folder));
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
+        fakes.services.put(ClusterRecords.class, new MemoryClusterRecords());
         fakes.services.put(PinText.class, new Lines());
         fakes.state.pins.put(cid(1), pin(1, -1, -1));
     }
@@ -159,6 +163,19 @@ class PinsetBackupJobTest {
         fakes.executors.advance(HOUR.multipliedBy(5));
         assertThat(files()).containsExactly("pins.0.jsonl.gz 1");
         assertThat(backups.problems()).isEmpty();
+        backups.close();
+    }
+
+    @Test
+    void anUnchangedPinSetIsReadAgainOnlyIfItsBackupIsGone() throws IOException {
+        settings(HOUR, 3);
+        PinsetBackupJob backups = new PinsetBackupJob(fakes.peer);
+        fakes.executors.advance(HOUR.multipliedBy(5));
+        assertThat(fakes.state.listings).isOne();
+
+        Files.delete(folder.resolve("backups/pins.0.jsonl.gz"));
+        fakes.executors.advance(HOUR);
+        assertThat(files()).containsExactly("pins.0.jsonl.gz 1");
         backups.close();
     }
 

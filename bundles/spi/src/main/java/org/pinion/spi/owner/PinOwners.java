@@ -34,8 +34,8 @@ public interface PinOwners {
     boolean changed(Cid cid);
 
     /**
-     * Whether a pin agrees with its owners; if not, some peer adjusts it soon. A source calls this for all its CIDs after a start and now and
-     * then, and keeps the record of an end at least until it is true.
+     * Whether a pin agrees with its owners; if not, some peer adjusts it soon. A source calls this for the CIDs whose pins or records have changed,
+     * also while it was stopped, and keeps the record of an end at least until it is true.
      */
     boolean review(Cid cid);
 

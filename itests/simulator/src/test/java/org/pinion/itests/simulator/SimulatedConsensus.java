@@ -23,6 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordJournal;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.common.StoredRecords;
@@ -115,6 +116,7 @@ abstract class SimulatedConsensus extends StoredRecords
     final void apply(RecordChange change) {
         WriteBatch batch = new WriteBatch(new RecordPolicies(store()).purpose(List.of(change)));
         RecordRows.stageMergeable(batch, change, 0);
+        new RecordJournal(store()).stage(batch, List.of(change));
         store().write(batch, Datastore.Durability.SYNC);
         if (change.table().equals(TrustRecord.TABLE)) {
             readTrust();

@@ -35,7 +35,10 @@ record SimulatedDisk(SimulatedProcess process) implements Datastore {
 
     @Override
     public Cursor<Row> scan(Space space, byte[] from, byte[] to) {
-        return process.peer.disk.scan(space, from, to);
+        return process.peer.disk.scan(space, from, to).map(row -> {
+            process.peer.onScannedRow.accept(row);
+            return row;
+        });
     }
 
     @Override

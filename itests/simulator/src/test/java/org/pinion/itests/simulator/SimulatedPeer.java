@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -82,6 +83,10 @@ public final class SimulatedPeer {
     public boolean diskFull;
 
     public long pinWrites;
+
+    /** Gets each row that a scan reads from its disk. */
+    public Consumer<Datastore.Row> onScannedRow = row -> {};
+
     public long calls;
 
     long diskWrites;

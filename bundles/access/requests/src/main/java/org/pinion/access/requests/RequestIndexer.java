@@ -39,6 +39,7 @@ import org.pinion.spi.events.EventLog;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.table.TableRows;
 
@@ -55,6 +56,7 @@ final class RequestIndexer {
     private static final Duration COMPARISON_WAIT = Duration.ofSeconds(10);
 
     private final RequestRows rows;
+    private final ChangeLogs logs;
     private final TableRows<byte[]> records;
     private final Part<PinCodec> codec;
     private final Part<EventLog> events;
@@ -73,7 +75,11 @@ final class RequestIndexer {
     private volatile boolean hasRequests;
     private volatile Runnable onMissedChanges = () -> {};
 
+    /** The place that {@link #applyAndCheckpoint} stores next. Only the indexing job uses it. */
+    private ChangeLogs.@Nullable Place checkpoint;
+
     RequestIndexer(RequestRows rows, Parts parts) {
+        logs = new ChangeLogs(parts, "index");
         this.rows = rows;
         records = RequestRecords.ENCODED.open(parts);
         codec = parts.of(PinCodec.class);
@@ -182,6 +188,19 @@ final class RequestIndexer {
         }
     }
 
+    /**
+     * As {@link #applyPending}, and now and then stores where a restart resumes. That is an earlier end of the log, because the
+     * notifications of the latest write may still be on their way. For the thread that compares.
+     */
+    void applyAndCheckpoint() {
+        ChangeLogs.Place end = hasRequests ? logs.end() : null;
+        applyPending();
+        if (end != null && isCompared() && (checkpoint == null || end.records() - checkpoint.records() >= BATCH)) {
+            logs.save(checkpoint);
+            checkpoint = end;
+        }
+    }
+
     private synchronized List<String> takePending() {
         List<String> keys = new ArrayList<>();
         for (Iterator<String> all = pending.iterator(); all.hasNext() && keys.size() < BATCH; ) {
@@ -272,7 +291,7 @@ final class RequestIndexer {
         }
     }
 
-    /** Compares all rows with the records if changes may have been missed, and returns whether it did. For one thread. */
+    /** Compares the rows with the records if changes may have been missed, and returns whether it did. For one thread. */
     boolean compareIfNeeded(BooleanSupplier stopped) {
         synchronized (this) {
             if (!missedChanges) {
@@ -281,7 +300,16 @@ final class RequestIndexer {
             missedChanges = false;
         }
         try {
-            compare(stopped);
+            checkpoint = logs.end();
+            if (!records.isEmpty()) {
+                hasRequests = true;
+            }
+            if (!replay(stopped)) {
+                compare(stopped);
+            }
+            if (hasRequests && !stopped.getAsBoolean()) {
+                logs.save(checkpoint);
+            }
         } catch (RuntimeException e) {
             missedChanges();
             throw e;
@@ -295,15 +323,44 @@ final class RequestIndexer {
         return true;
     }
 
+    /** Compares the records that have changed since the stored place. Returns false if the log does not reach back to it. */
+    private boolean replay(BooleanSupplier stopped) {
+        for (ChangeLogs.Page page = logs.after(logs.saved(), false);
+                page != null;
+                page = logs.after(page.next(), false)) {
+            List<String> different = page.records().stream()
+                    .filter(change -> change.table().equals(RequestRecords.ENCODED.name()))
+                    .map(RecordChanges.Change::key)
+                    .distinct()
+                    .filter(key ->
+                            !Arrays.equals(rows.record(key), records.get(key).orElse(null)))
+                    .toList();
+            for (int from = 0; from < different.size(); from += BATCH) {
+                correct(different.subList(from, Math.min(from + BATCH, different.size())));
+            }
+            if (!page.isFull() || stopped.getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void correct(List<String> keys) {
+        if (keys.size() >= BATCH) {
+            incomplete = true;
+        }
+        synchronized (writing) {
+            apply(keys, false);
+        }
+    }
+
     private void compare(BooleanSupplier stopped) {
         List<String> different = new ArrayList<>();
         try (Cursor<Map.Entry<String, byte[]>> indexed = rows.records();
                 Cursor<Map.Entry<String, byte[]>> stored = records.entries("")) {
             Map.Entry<String, byte[]> row = indexed.next();
             Map.Entry<String, byte[]> record = stored.next();
-            if (record != null) {
-                hasRequests = true;
-            }
+
             while ((row != null || record != null) && !stopped.getAsBoolean()) {
                 int order = row == null ? 1 : record == null ? -1 : row.getKey().compareTo(record.getKey());
                 if (row == null || record == null || order != 0 || !Arrays.equals(row.getValue(), record.getValue())) {
@@ -313,12 +370,7 @@ final class RequestIndexer {
                 row = order <= 0 ? indexed.next() : row;
                 record = order >= 0 ? stored.next() : record;
                 if (different.size() >= BATCH || (row == null && record == null)) {
-                    if (different.size() >= BATCH) {
-                        incomplete = true;
-                    }
-                    synchronized (writing) {
-                        apply(different, false);
-                    }
+                    correct(different);
                     different.clear();
                 }
             }

@@ -27,6 +27,7 @@ import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.job.DormantListener;
 import org.pinion.toolkit.job.Job;
@@ -80,6 +81,7 @@ final class RequestJobs implements StatusListener {
         Stream.of(sources).forEach(part -> part.listen(indexer::missedChanges));
         indexing = Job.define("requests.index", JobScope.EVERY_PEER, parts, services.executors())
                 .needs(sources)
+                .needs(parts.of(PinChanges.class))
                 // Under load, changes then share a write. Whoever reads the index applies the pending ones first.
                 .paced(19, Duration.ofMillis(50))
                 .backoff(new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5)))
@@ -133,7 +135,7 @@ final class RequestJobs implements StatusListener {
                 review.wake();
             }
         }
-        indexer.applyPending();
+        indexer.applyAndCheckpoint();
         if (indexer.hasRequests()) {
             sizes.wake();
         }

@@ -24,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
@@ -192,7 +194,7 @@ final class RequestRecords {
     /** The ended requests for a CID, by version. */
     NavigableMap<Long, Ended> ended(Cid cid) {
         NavigableMap<Long, Ended> found = new TreeMap<>();
-        ends.scan(endPrefix(cid)).forEach(end -> {
+        ends(cid).forEach(end -> {
             Request request = Request.decode(end.request(), 0, codec.get());
             if (request != null) {
                 found.put(request.version(), new Ended(request, end.time()));
@@ -204,6 +206,22 @@ final class RequestRecords {
     /** The ends in one of the {@link #END_PARTS}. */
     Cursor<End> ends(int part) {
         return ends.scan(HEX.toHexDigits((byte) part) + "/");
+    }
+
+    Cursor<End> ends(Cid cid) {
+        return ends.scan(endPrefix(cid));
+    }
+
+    /** The CID of a changed request or end; empty for any other record. */
+    static Optional<Cid> cidOf(RecordChanges.Change change) {
+        try {
+            if (change.table().equals(ENCODED.name())) {
+                return Optional.of(Request.cidOf(change.key()));
+            }
+            return change.table().equals(ENDS.name()) ? Optional.of(cidOfEnd(change.key())) : Optional.empty();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException malformedKey) {
+            return Optional.empty();
+        }
     }
 
     boolean hasEnds() {

@@ -48,6 +48,8 @@ import org.pinion.spi.state.PinCodec;
  *                   p USER 0 KEY                waiting for a size, to be checked or released
  *                   u USER                    = usage
  *                   i KEY                       written here, but perhaps not pinned yet
+ *                   r second CID                to be reviewed at that time
+ *                   l READER                  = see {@link ChangeLogs}
  * </pre>
  *
  * The size in a row is the one that this peer has learned since the record was written.
@@ -74,6 +76,13 @@ final class RequestRows {
      */
     record Listed(Request request, String position) {}
 
+    /** A CID that has to be reviewed after a time, in seconds since 1970. */
+    record Reminder(long second, Cid cid) {
+        private String text() {
+            return hex(second) + cid;
+        }
+    }
+
     RequestRows(Parts parts) {
         store = parts.of(Datastore.class);
         codec = parts.of(PinCodec.class);
@@ -88,6 +97,12 @@ final class RequestRows {
     private @Nullable Request decode(byte[] row) {
         Request request = Request.decode(row, Long.BYTES, codec.get());
         return request == null ? null : request.withSize(ByteBuffer.wrap(row).getLong());
+    }
+
+    /** A record as it was indexed, or null. */
+    byte @Nullable [] record(String key) {
+        byte[] row = store.get().get(Space.META, key(ALL, key));
+        return row == null ? null : Arrays.copyOfRange(row, Long.BYTES, row.length);
     }
 
     /** The records as they were indexed, in the order of their keys. */
@@ -138,6 +153,27 @@ final class RequestRows {
         Request request =
                 row.value().length > 0 ? decode(row.value()) : get(position.substring(position.indexOf(0) + 1));
         return request == null ? null : new Listed(request, position);
+    }
+
+    /** The reminders that are due, from behind one of them or from the start. */
+    Cursor<Reminder> reminders(Instant now, @Nullable Reminder after) {
+        return store.get()
+                .scan(
+                        Space.META,
+                        key('r', after == null ? "" : after.text() + "\0"),
+                        key('r', hex(now.getEpochSecond())))
+                .map(RequestRows::text)
+                .map(text -> new Reminder(
+                        HexFormat.fromHexDigitsToLong(text, 0, 2 * Long.BYTES),
+                        Cid.parse(text.substring(2 * Long.BYTES))));
+    }
+
+    void remind(WriteBatch batch, Reminder reminder) {
+        batch.put(Space.META, key('r', reminder.text()), EMPTY);
+    }
+
+    void forget(WriteBatch batch, Reminder reminder) {
+        batch.delete(Space.META, key('r', reminder.text()));
     }
 
     Usage usage(String user) {

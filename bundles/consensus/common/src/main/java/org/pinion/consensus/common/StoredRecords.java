@@ -23,9 +23,10 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordChanges;
 
 /** Reads cluster records from {@link RecordRows} and checks writes. A consensus component adds the replication. */
-public abstract class StoredRecords implements ClusterRecords {
+public abstract class StoredRecords implements ClusterRecords, RecordChanges {
     /** Why a follower cannot write records. */
     protected static final String FOLLOWER =
             "this peer is in follower mode and cannot write cluster records; use a trusted peer";
@@ -69,5 +70,15 @@ public abstract class StoredRecords implements ClusterRecords {
     @Override
     public final List<String> tables() {
         return RecordRows.tables(store());
+    }
+
+    @Override
+    public final long nextChange() {
+        return new RecordJournal(store()).nextChange();
+    }
+
+    @Override
+    public final Optional<List<RecordChanges.Change>> changesFrom(long sequence, int limit) {
+        return new RecordJournal(store()).changesFrom(sequence, limit);
     }
 }

@@ -15,6 +15,7 @@ package org.pinion.names.publisher;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,7 @@ import org.pinion.names.publisher.store.VersionHistory;
 
 /**
  * Deletes the records that a name no longer needs. Those of removed names and failed attempts stay for a week, so that a pin that
- * an offline peer delivers late is still released. Call it only after the pins have been released.
+ * an offline peer delivers late is still released. The writes may run only after the pins have been released.
  */
 final class HistoryPruning {
     private static final int MAX_HISTORY = 100;
@@ -34,8 +35,9 @@ final class HistoryPruning {
 
     private HistoryPruning() {}
 
-    static void prune(NameStore store, VersionHistory history, Instant now) {
-        storeDerivedDetails(store, history);
+    static List<Runnable> writes(NameStore store, VersionHistory history, Instant now) {
+        List<Runnable> writes = new ArrayList<>();
+        storeDerivedDetails(store, history, writes);
         String name = history.name();
         Instant old = now.minus(RETENTION);
         boolean wasRemovedLongAgo =
@@ -46,39 +48,41 @@ final class HistoryPruning {
             boolean counts = history.versions().contains(version);
             boolean isNeeded = counts && keptWithoutRecord.remove(version.cid());
             if (!isNeeded && (++count > MAX_HISTORY || (!counts && wasRemovedLongAgo))) {
-                store.delete(name, version);
+                writes.add(() -> store.delete(name, version));
             }
         }
         List<PublishAttempt> running = history.unfinished();
         count = 0;
         for (PublishAttempt attempt : history.attempts()) {
             if (history.hasSucceeded(attempt)) {
-                store.delete(name, attempt);
+                writes.add(() -> store.delete(name, attempt));
             } else if (history.isFollow() && attempt.isRunning(now) && !running.contains(attempt)) {
-                store.put(name, attempt.failed("the follow was stopped", now));
+                writes.add(() -> store.put(name, attempt.failed("the follow was stopped", now)));
             } else if (!running.contains(attempt)
                     && (++count > MAX_HISTORY || attempt.deadline().isBefore(old))) {
-                store.delete(name, attempt);
+                writes.add(() -> store.delete(name, attempt));
             }
         }
         if (!history.isFollowed() && !history.failure().isEmpty()) {
-            store.putFailure(name, "");
+            writes.add(() -> store.putFailure(name, ""));
         }
         if (wasRemovedLongAgo
                 && !history.isFollowed()
                 && history.allVersions().isEmpty()
                 && history.attempts().isEmpty()
                 && history.keys().isEmpty()) {
-            store.deleteHead(name);
+            writes.add(() -> store.deleteHead(name));
         }
+        return writes;
     }
 
     /** Details that are derived from older versions would change when those are deleted. */
-    private static void storeDerivedDetails(NameStore store, VersionHistory history) {
+    private static void storeDerivedDetails(NameStore store, VersionHistory history, List<Runnable> writes) {
         if (!history.isFollow() && history.versions().size() > MAX_HISTORY) {
             history.versions().stream()
                     .filter(version -> version.details() == null)
-                    .forEach(version -> store.put(history.name(), version.withDetails(history.details(version))));
+                    .forEach(version ->
+                            writes.add(() -> store.put(history.name(), version.withDetails(history.details(version)))));
         }
     }
 }

@@ -215,10 +215,13 @@ final class NameJobs implements ProblemSource {
         if (history.isEmpty()) {
             return Next.IDLE;
         }
-        if (!pins.review(history).isEmpty()) {
+        List<Runnable> writes = pins.agreedTime()
+                .map(now -> HistoryPruning.writes(store, history, now))
+                .orElse(List.of());
+        if (!writes.isEmpty() && !pins.review(history).isEmpty()) {
             return SETTLING;
         }
-        pins.agreedTime().ifPresent(now -> HistoryPruning.prune(store, history, now));
+        writes.forEach(Runnable::run);
         return PRUNING_INTERVAL;
     }
 

@@ -14,6 +14,7 @@
 package org.pinion.itests.testkit.fakes;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -29,18 +30,20 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.records.RecordListener;
 
 /**
  * Cluster records in memory. The peers of a test share one instance. A write completes at once, and notifies the listeners on
  * the caller's thread. Thread-safe.
  */
-public final class MemoryClusterRecords implements ClusterRecords {
+public final class MemoryClusterRecords implements ClusterRecords, RecordChanges {
     private static final Comparator<String> BY_BYTES =
             Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
     private final Map<String, Map<String, ClusterRecord>> tables = new TreeMap<>();
     private final List<RecordListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
     private volatile @Nullable String unavailable;
 
     /** No records yet. */
@@ -75,6 +78,7 @@ public final class MemoryClusterRecords implements ClusterRecords {
         synchronized (this) {
             tables.computeIfAbsent(table, name -> new TreeMap<>(BY_BYTES)).compute(key, (same, old) -> record);
             tables.values().removeIf(Map::isEmpty);
+            changes.add(new Change(table, key));
         }
         listeners.forEach(listener -> listener.changed(table, key));
         return CompletableFuture.completedFuture(null);
@@ -101,5 +105,15 @@ public final class MemoryClusterRecords implements ClusterRecords {
     @Override
     public Optional<String> unavailable() {
         return Optional.ofNullable(unavailable);
+    }
+
+    @Override
+    public synchronized long nextChange() {
+        return changes.size();
+    }
+
+    @Override
+    public synchronized Optional<List<Change>> changesFrom(long sequence, int limit) {
+        return Optional.of(changes.stream().skip(sequence).limit(limit).toList());
     }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordJournal;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
@@ -155,6 +156,7 @@ final class RecordLog {
         if (applied.isEmpty()) {
             store.write(batch, Durability.LATER); // A position that a crash loses only causes a page to be read again.
         } else {
+            new RecordJournal(store).stage(batch, applied);
             commit(batch, last);
         }
         return applied;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
+import org.pinion.consensus.common.RecordJournal;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -79,6 +80,11 @@ public final class RecordStorage {
 
     /** Applies the changes of a log entry, together with what the batch already holds. */
     public void apply(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
+        new RecordJournal(storage.store()).stage(batch, changes);
+        applyRows(batch, changes, write);
+    }
+
+    private void applyRows(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
         changes.forEach(change -> RecordRows.stage(batch, change));
         markInUse(batch);
         write.accept(batch.purpose(policies().purpose(changes)));
@@ -89,7 +95,8 @@ public final class RecordStorage {
     public void applyUrgent(List<RecordChange> changes) {
         List<RecordChange> urgent = policies().urgent(changes);
         if (!urgent.isEmpty()) {
-            apply(new WriteBatch(), urgent, batch -> storage.store().write(batch, Durability.SYNC));
+            // The journal gets them in their turn: a blocked batch may hold its next sequence numbers.
+            applyRows(new WriteBatch(), urgent, batch -> storage.store().write(batch, Durability.SYNC));
         }
     }
 
@@ -133,6 +140,7 @@ public final class RecordStorage {
 
     private void replace(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
         RecordRows.replace(storage.store(), records, choice, (batch, changes) -> {
+            new RecordJournal(storage.store()).stage(batch, changes);
             write.accept(batch);
             feed.changed(changes);
         });

@@ -1,0 +1,112 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordChanges;
+import org.pinion.spi.state.PinChanges;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the logs of changed pins and records for one reader, and stores its place in them. Blocks; any thread. */
+final class ChangeLogs {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.requests");
+    private static final int PAGE = 8192;
+
+    private final Part<Datastore> store;
+    private final Part<PinChanges> pins;
+    private final Part<ClusterRecords> records;
+    private final byte[] row;
+
+    /** A position in both logs. */
+    record Place(PinChanges.Position pins, long records) {}
+
+    /** Consecutive changes, and the place behind them. */
+    record Page(List<Cid> pins, List<RecordChanges.Change> records, Place next) {
+        boolean isFull() {
+            return pins.size() >= PAGE || records.size() >= PAGE;
+        }
+    }
+
+    ChangeLogs(Parts parts, String reader) {
+        store = parts.of(Datastore.class);
+        pins = parts.of(PinChanges.class);
+        records = parts.of(ClusterRecords.class);
+        row = ("requests/l" + reader).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** The place behind the latest changes; null if a third-party consensus keeps no log. */
+    @Nullable
+    Place end() {
+        return records.get() instanceof RecordChanges log ? new Place(pins.get().end(), log.nextChange()) : null;
+    }
+
+    /** The next changes; null if the place is unusable, so that the reader has to read all requests. */
+    @Nullable
+    Page after(@Nullable Place place, boolean withPins) {
+        if (place == null
+                || !(records.get() instanceof RecordChanges log)
+                || place.pins.epoch() != pins.get().end().epoch()) {
+            return null;
+        }
+        PinChanges.Page cids =
+                withPins ? pins.get().after(place.pins, PAGE).orElse(null) : new PinChanges.Page(List.of(), place.pins);
+        List<RecordChanges.Change> keys = log.changesFrom(place.records, PAGE).orElse(null);
+        return cids == null || keys == null
+                ? null
+                : new Page(cids.cids(), keys, new Place(cids.next(), place.records + keys.size()));
+    }
+
+    @Nullable
+    Place saved() {
+        try {
+            byte[] value = store.get().get(Space.META, row);
+            ByteBuffer in = value == null ? null : ByteBuffer.wrap(value);
+            return in == null ? null : new Place(new PinChanges.Position(in.getLong(), in.getLong()), in.getLong());
+        } catch (CorruptDataException damaged) {
+            return null;
+        }
+    }
+
+    /** Stores a place whose work is written. If that fails, as on a full disk, the reader only repeats some work. */
+    void save(@Nullable Place place) {
+        if (place == null || place.equals(saved())) {
+            return;
+        }
+        byte[] value = ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(place.pins.epoch())
+                .putLong(place.pins.sequence())
+                .putLong(place.records)
+                .array();
+        try {
+            store.get()
+                    .write(new WriteBatch(Purpose.MAKING_ROOM).put(Space.META, row, value), Datastore.Durability.LATER);
+        } catch (ClusterException e) {
+            LOG.debug("the position in the change logs was not stored: {}", e.getMessage());
+        }
+    }
+}
