@@ -39,9 +39,10 @@ final class GroupsCheck {
         }
     }
 
-    /** Whether the rows differ from the added pins. Indexes of another version do not count, because the next start builds them. */
+    /** Whether the rows differ from the added pins. Groups that the peer has yet to build do not count. */
     boolean differs() {
-        if (!Arrays.equals(store.get(Space.META, StoredPins.INDEXES), StoredPins.THIS_INDEXES)) {
+        if (!Arrays.equals(store.get(Space.META, StoredPins.INDEXES), StoredPins.THIS_INDEXES)
+                || store.contains(Space.META, GroupBuild.ROW)) {
             return false;
         }
         LongAdder totals = new LongAdder();

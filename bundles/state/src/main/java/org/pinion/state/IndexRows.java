@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
@@ -196,22 +196,24 @@ final class IndexRows {
         return key;
     }
 
-    /** Reads a scan to its end and closes it, skipping corrupt rows. */
-    static <T> void forEachIntact(Cursor<T> rows, Consumer<T> action) {
-        try (rows) {
-            while (true) {
-                T row;
-                try {
-                    row = rows.next();
-                } catch (CorruptDataException e) {
-                    LOG.warn("corrupt rows are left out of an index: {}", e.getMessage());
-                    continue;
+    /** A scan without its corrupt rows. */
+    static <T> Cursor<T> intact(Cursor<T> rows) {
+        return new Cursor<>() {
+            @Override
+            public @Nullable T next() {
+                while (true) {
+                    try {
+                        return rows.next();
+                    } catch (CorruptDataException e) {
+                        LOG.warn("corrupt rows are left out of an index: {}", e.getMessage());
+                    }
                 }
-                if (row == null) {
-                    return;
-                }
-                action.accept(row);
             }
-        }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        };
     }
 }

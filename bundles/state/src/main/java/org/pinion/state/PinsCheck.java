@@ -89,7 +89,8 @@ public final class PinsCheck implements OfflineCheck {
         if (groupsDiffer) {
             found(findings, "the index by holder does not match the pins", repair);
         }
-        if (repair && (groupsDiffer || counted != pins || missing > 0 || left > 0)) {
+        boolean salvaged = pins > 0 && !store.contains(Space.META, StoredPins.INDEXES);
+        if (repair && (salvaged || groupsDiffer || counted != pins || missing > 0 || left > 0)) {
             makeAgain(store, pins);
         }
         return findings;
@@ -127,6 +128,7 @@ public final class PinsCheck implements OfflineCheck {
                 new WriteBatch(Purpose.RECORDS)
                         .put(Space.META, StoredPins.SIZE, size)
                         .delete(Space.META, StoredPins.INDEXES)
+                        .delete(Space.META, GroupBuild.ROW)
                         .deleteRange(Space.INDEX, START, StoredPins.END),
                 Durability.SYNC);
         StoredPins.open(store, codec);

@@ -15,7 +15,6 @@ package org.pinion.state;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +67,10 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     static final byte[] INDEXES = ascii("state/indexes");
     static final byte[] THIS_INDEXES = {3};
     private static final byte[] INDEXES_WITHOUT_GROUPS = {2};
-    private static final int PINS_PER_BATCH = 2000;
+    static final int PINS_PER_BATCH = 2000;
+
+    /** Up to this size the groups are built when the pin set is opened, which takes a fraction of a second. */
+    private static final int MAX_GROUPED_AT_ONCE = 20_000;
 
     /** Above every key of the spaces that the pin set and the consensus use: those start with ASCII or a CID. */
     static final byte[] END = {(byte) 0xff};
@@ -82,21 +84,27 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     private final RemovalJournal journal;
     private final Map<Cid, Optional<Pin>> staged = new HashMap<>();
     private final GroupWriter groups;
+    private final GroupBuild build;
+    private final boolean upgraded;
     private volatile StateHead head;
     private StateHead stagedHead;
     private byte @Nullable [] stagedHeadRow;
     private boolean stagedClear;
     private boolean indexed;
+    private boolean hasTurn;
 
     private StoredPins(Datastore store, PinCodec codec) {
         this.store = store;
         this.codec = codec;
         StateHead stored = StateHead.of(store.get(Space.META, SIZE));
+        byte[] version = store.get(Space.META, INDEXES);
+        upgraded = Arrays.equals(version, INDEXES_WITHOUT_GROUPS);
+        build = new GroupBuild(upgraded ? NOTHING : store.get(Space.META, GroupBuild.ROW));
         // An earlier release leaves no trace in an empty pin set.
-        head = stored.size() == 0 ? stored.inNewEpoch() : stored;
+        head = upgraded ? StateHead.withoutLog(stored.size()) : stored.size() == 0 ? stored.inNewEpoch() : stored;
         stagedHead = head;
         groups = new GroupWriter(store);
-        indexed = Arrays.equals(store.get(Space.META, INDEXES), THIS_INDEXES);
+        indexed = Arrays.equals(version, THIS_INDEXES);
         search = new PinSearch(store, this, PinSearch.MAX_SORTED);
         journal = new RemovalJournal(store, codec);
     }
@@ -112,8 +120,18 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
      */
     static StoredPins open(Datastore store, PinCodec codec) {
         StoredPins pins = openForExport(store, codec);
-        if (pins.size() > 0 && !pins.indexed) {
+        if (pins.size() > 0 && !pins.indexed && !pins.upgraded) {
             pins.makeIndexes();
+            pins = new StoredPins(store, codec);
+        }
+        try {
+            while (!pins.hasGroups()
+                    && pins.size() <= MAX_GROUPED_AT_ONCE
+                    && !Thread.currentThread().isInterrupted()) {
+                pins.buildGroups();
+            }
+        } catch (ClusterException e) {
+            LOG.warn("the index by holder is built later: {}", e.getMessage());
         }
         return pins;
     }
@@ -133,42 +151,57 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
         return new StoredPins(store, codec);
     }
 
-    /** Builds the indexes that are missing or of another version, and starts a new epoch. */
+    /** Builds the {@link IndexRows}, which are missing or of another version. */
     private void makeIndexes() {
         LOG.info("making the indexes of {} pins", size());
-        boolean onlyGroups = Arrays.equals(store.get(Space.META, INDEXES), INDEXES_WITHOUT_GROUPS);
-        WriteBatch start = new WriteBatch(Purpose.RECORDS).delete(Space.META, INDEXES);
-        store.write(
-                onlyGroups
-                        ? start.deleteRange(
-                                Space.INDEX, new byte[] {GroupRows.TOTALS}, new byte[] {ChangeLog.PREFIX + 1})
-                        : start.deleteRange(Space.INDEX, NOTHING, END),
-                Durability.LATER);
-        List<Pin> pending = new ArrayList<>();
-        IndexRows.forEachIntact(list(null), pin -> {
-            pending.add(pin);
-            if (pending.size() == PINS_PER_BATCH) {
-                index(pending, onlyGroups);
-                pending.clear();
-            }
-        });
-        index(pending, onlyGroups);
-        WriteBatch end = new WriteBatch(Purpose.RECORDS);
-        stageHead(end, StateHead.withoutLog(size()));
-        store.write(end, Durability.SYNC);
-        written();
-    }
-
-    private void index(List<Pin> pins, boolean onlyGroups) {
-        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-        for (Pin pin : pins) {
-            groups.change(batch, pin.cid(), null, pin);
-            if (!onlyGroups) {
-                IndexRows.of(pin).forEach(row -> batch.put(Space.INDEX, row, NOTHING));
+        WriteBatch batch =
+                new WriteBatch(Purpose.RECORDS).delete(Space.META, INDEXES).deleteRange(Space.INDEX, NOTHING, END);
+        try (Cursor<Pin> all = list(null)) {
+            int count = 0;
+            for (Pin pin = all.next(); pin != null; pin = all.next()) {
+                for (byte[] row : IndexRows.of(pin)) {
+                    batch.put(Space.INDEX, row, NOTHING);
+                }
+                if (++count % PINS_PER_BATCH == 0) {
+                    store.write(batch, Durability.LATER);
+                    batch = new WriteBatch(Purpose.RECORDS);
+                }
             }
         }
-        store.write(batch, Durability.LATER);
-        groups.written();
+        store.write(batch.put(Space.META, INDEXES, INDEXES_WITHOUT_GROUPS), Durability.SYNC);
+    }
+
+    boolean hasGroups() {
+        return build.isComplete();
+    }
+
+    /** Adds the next pins to the groups, and returns how many. It may run beside the writer, and leaves the disk's reserve to it. */
+    int buildGroups() {
+        if (hasGroups() || !build.tryTakeTurn()) {
+            return 0;
+        }
+        try {
+            WriteBatch batch = new WriteBatch(Purpose.CONTENT);
+            stageHead(batch, head);
+            if (build.lastPassed() == null) {
+                groups.cleared();
+            }
+            List<Pin> pins = IndexRows.intact(list(build.lastPassed())).take(PINS_PER_BATCH);
+            pins.forEach(pin -> groups.change(batch, pin.cid(), null, pin));
+            build.write(
+                    store,
+                    batch,
+                    pins.size() < PINS_PER_BATCH
+                            ? null
+                            : pins.get(pins.size() - 1).cid());
+            endBatch(true);
+            return pins.size();
+        } catch (RuntimeException e) {
+            endBatch(false);
+            throw e;
+        } finally {
+            build.endTurn();
+        }
     }
 
     @Override
@@ -184,6 +217,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public Cursor<Group> groups(@Nullable Key after) {
+        build.requireComplete();
         return GroupRows.groups(store, after);
     }
 
@@ -274,6 +308,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public Cursor<Pin> pins(Key group, @Nullable Cid after) {
+        build.requireComplete();
         // A pin may have left the group since the scan began.
         return pins(GroupRows.members(store, group, after), cid -> get(cid).orElse(null))
                 .filter(pin -> group.equals(GroupRows.groupOf(pin)));
@@ -318,17 +353,21 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     public void put(WriteBatch batch, Pin pin, byte[] encoded) {
         byte[] key = pin.cid().bytes();
         Before before = before(pin.cid(), key);
+        begin(batch);
         List<byte[]> rows = IndexRows.of(pin);
         removeRows(batch, before.pin, rows);
         batch.put(Space.PINS, key, encoded);
         rows.forEach(row -> batch.put(Space.INDEX, row, NOTHING));
         staged.put(pin.cid(), Optional.of(pin));
-        groups.change(batch, pin.cid(), before.pin, pin);
+        if (build.hasPassed(key)) {
+            groups.change(batch, pin.cid(), before.pin, pin);
+        }
         stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(before.present ? 0 : 1), key));
     }
 
     /** As {@link #put(WriteBatch, Pin, byte[])} for a pin that is not there, neither staged nor written. It is not logged. */
     void putNew(WriteBatch batch, Pin pin, byte[] encoded) {
+        begin(batch);
         batch.put(Space.PINS, pin.cid().bytes(), encoded);
         IndexRows.of(pin).forEach(row -> batch.put(Space.INDEX, row, NOTHING));
         groups.change(batch, pin.cid(), null, pin);
@@ -342,6 +381,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
         if (!before.present) {
             return;
         }
+        begin(batch);
         removeRows(batch, before.pin, List.of());
         batch.delete(Space.PINS, key);
         journal.stage(batch, before.pin);
@@ -349,12 +389,15 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
             UnpinHolds.clear(batch, cid); // it belongs to an earlier removal
         }
         staged.put(cid, Optional.empty());
-        groups.change(batch, cid, before.pin, null);
+        if (build.hasPassed(key)) {
+            groups.change(batch, cid, before.pin, null);
+        }
         stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(-1), key));
     }
 
     @Override
     public void clear(WriteBatch batch) {
+        begin(batch);
         batch.deleteRange(Space.PINS, NOTHING, END);
         batch.deleteRange(Space.INDEX, NOTHING, END);
         // what is staged after this must not see the rows that are still in the store
@@ -371,10 +414,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public void written() {
-        indexed |= stagedHeadRow != null;
-        head = stagedHead;
-        groups.written();
-        reset();
+        endTurn(true);
     }
 
     @Override
@@ -384,15 +424,36 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public void discarded() {
-        groups.discarded();
-        reset();
+        endTurn(false);
     }
 
-    private void reset() {
-        stagedHead = head;
+    private void begin(WriteBatch batch) {
+        if (!hasTurn) {
+            build.takeTurn();
+            hasTurn = true;
+            stageHead(batch, head);
+        }
+    }
+
+    private void endTurn(boolean written) {
+        if (hasTurn) {
+            endBatch(written);
+            stagedClear = false;
+            staged.clear();
+            hasTurn = false;
+            build.endTurn();
+        }
+    }
+
+    private void endBatch(boolean written) {
+        if (written) {
+            indexed = true;
+            head = stagedHead;
+            groups.written();
+        } else {
+            groups.discarded();
+        }
         stagedHeadRow = null;
-        stagedClear = false;
-        staged.clear();
     }
 
     private void stageHead(WriteBatch batch, StateHead next) {
@@ -403,6 +464,9 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
             row = new byte[StateHead.BYTES];
             stagedHeadRow = row;
             batch.put(Space.META, SIZE, row);
+            if (!indexed && upgraded) {
+                GroupBuild.stageStart(batch);
+            }
             if (!indexed) {
                 batch.put(Space.META, INDEXES, THIS_INDEXES);
             }

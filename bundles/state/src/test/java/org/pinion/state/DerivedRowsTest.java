@@ -14,6 +14,7 @@
 package org.pinion.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,10 +33,14 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ScannedPinIndexes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.state.PinChanges;
@@ -118,6 +124,31 @@ class DerivedRowsTest {
     }
 
     @Test
+    void anUpgradedPinSetTakesChangesOnAFullDiskAndBuildsItsGroupsBetweenThem() {
+        WriteBatch many = new WriteBatch();
+        IntStream.range(0, 2 * StoredPins.PINS_PER_BATCH + 100)
+                .forEach(n -> pins.put(many, Pin.of(cid(n), PinOptions.NONE)));
+        write(many);
+        store.rows(Space.META).put(StoredPins.INDEXES, new byte[] {2});
+        Datastore full = new ForwardingDatastore(store) {
+            @Override
+            public void write(WriteBatch batch, Durability durability) {
+                throw new ClusterException(ErrorCode.STORAGE, "disk full");
+            }
+        };
+
+        for (int step = 0; step < 3; step++) {
+            pins = StoredPins.open(full, new ProtobufPinCodec());
+            write(randomChanges());
+            assertThatThrownBy(() -> pins.groups(null)).hasMessageContaining("still building");
+            pins = StoredPins.openForExport(store, new ProtobufPinCodec());
+            pins.buildGroups();
+        }
+
+        assertGroupsMatchAScan();
+    }
+
+    @Test
     void anImportBuildsTheGroupsAndEndsTheEpoch() throws IOException {
         write(randomChanges());
         PinChanges.Position before = pins.end();
@@ -189,6 +220,6 @@ class DerivedRowsTest {
     }
 
     private static Cid cid(int number) {
-        return Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {(byte) number}));
+        return Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {(byte) number, (byte) (number >> 8)}));
     }
 }
