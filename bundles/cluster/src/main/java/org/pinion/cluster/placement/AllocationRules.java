@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -43,7 +44,7 @@ final class AllocationRules {
      * @param max the maximum replication factor, or -1
      * @param current the peers that hold the pin, in the order of the stored pin
      * @param preferred the peers that the user asked for
-     * @param bytes the size of a copy; 0 if it is unknown
+     * @param bytes the space that a copy needs on a peer; 0 if it is unknown
      * @param rules the pin's placement rules
      * @param rulesChanged whether the holders were chosen under other rules, and may be replaced for a better spread
      */
@@ -53,7 +54,7 @@ final class AllocationRules {
             int max,
             List<PeerId> current,
             Set<PeerId> preferred,
-            long bytes,
+            ToLongFunction<PeerId> bytes,
             PlacementConstraint rules,
             boolean rulesChanged) {}
 
@@ -149,7 +150,7 @@ final class AllocationRules {
 
     /** Why a peer gets no new copy of the pin, as words that follow its name. */
     static Optional<String> refusal(Request request, Candidates peers, PeerId peer) {
-        Optional<String> refusal = peers.refusal(peer, request.bytes);
+        Optional<String> refusal = peers.refusal(peer, request.bytes.applyAsLong(peer));
         return refusal.isPresent()
                 ? refusal
                 : Optional.ofNullable(request.rules.verdict(peer).refusal());

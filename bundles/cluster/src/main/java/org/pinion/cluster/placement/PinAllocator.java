@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
@@ -48,6 +49,7 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.CopyCosts;
 
 /** Chooses the peers for a pin: gathers the candidates and their metrics, and lets the allocator rank them. Any thread. */
 public final class PinAllocator implements Placement {
@@ -64,6 +66,7 @@ public final class PinAllocator implements Placement {
     private final RuleLookup rules;
     private final Part<PinSizes> sizes;
     private final Part<PeerSpaces> spaces;
+    private final Part<CopyCosts> costs;
     private final Part<PeerNames> names;
     private volatile Supplier<List<AllocationFilter>> filters = List::of;
 
@@ -86,6 +89,7 @@ public final class PinAllocator implements Placement {
         rules = new RuleLookup(peer);
         sizes = peer.part(PinSizes.class);
         spaces = peer.part(PeerSpaces.class);
+        costs = peer.part(CopyCosts.class);
         names = peer.part(PeerNames.class);
     }
 
@@ -100,7 +104,8 @@ public final class PinAllocator implements Placement {
 
     @Override
     public PlacementView view() {
-        return new SnapshotPlacementView(gather(Set.of(), config.get().settings()), rules.snapshot(), allocator.get());
+        return new SnapshotPlacementView(
+                gather(Set.of(), config.get().settings()), rules.snapshot(), allocator.get(), costs.now());
     }
 
     /**
@@ -158,13 +163,31 @@ public final class PinAllocator implements Placement {
     /** Allocates a pin and reserves space for its new copies. The holders of {@code existing} are kept where possible. */
     public Allocated allocate(Pin pin, @Nullable Pin existing, Set<PeerId> avoid, ClusterSettings settings) {
         // Only holders measure sizes, so a new pin has none, and its allocation needs no disk read.
-        long bytes = existing == null ? 0 : size(pin);
-        Allocated allocated = choose(pin, existing, bytes, gather(avoid, settings), settings);
+        long size = existing == null ? 0 : size(pin);
+        CopyCosts known = size == 0 ? null : costs.now();
+        ToLongFunction<PeerId> bytes = peer -> known == null ? size : known.bytes(pin, peer, size);
+        Allocated allocated;
+        boolean measuring = known != null
+                && existing != null
+                && existing.allocations().size() < pin.options().replicationMin()
+                && !known.measure(existing, size).isDone();
+        try {
+            allocated = choose(pin, existing, bytes, gather(avoid, settings), settings);
+        } catch (ClusterException e) {
+            throw measuring && e.code() == ErrorCode.NOT_ENOUGH_PEERS
+                    ? new ClusterException(
+                            ErrorCode.UNAVAILABLE,
+                            "the peers are being asked how much of " + pin.cid() + " they have already; try again: "
+                                    + e.getMessage(),
+                            e)
+                    : e;
+        }
+
         PeerSpaces reservations = spaces.now();
         if (reservations != null) {
             for (PeerId peer : allocated.pin().allocations()) {
                 if (existing == null || existing.isRemote(peer)) {
-                    reservations.reserve(peer, pin.cid(), bytes);
+                    reservations.reserve(peer, pin.cid(), bytes.applyAsLong(peer));
                 }
             }
         }
@@ -173,10 +196,13 @@ public final class PinAllocator implements Placement {
 
     /** The peers that a new pin would get now. Reserves nothing. */
     public List<PeerId> preview(Pin pin, ClusterSettings settings) {
-        return choose(pin, null, 0, gather(Set.of(), settings), settings).pin().allocations();
+        return choose(pin, null, peer -> 0, gather(Set.of(), settings), settings)
+                .pin()
+                .allocations();
     }
 
-    private Allocated choose(Pin pin, @Nullable Pin existing, long bytes, Candidates peers, ClusterSettings settings) {
+    private Allocated choose(
+            Pin pin, @Nullable Pin existing, ToLongFunction<PeerId> bytes, Candidates peers, ClusterSettings settings) {
         PlacementConstraint constraint = rules.of(pin);
         AllocationRules.Request request = new AllocationRules.Request(
                 pin.cid(),

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
@@ -26,6 +28,7 @@ import org.pinion.spi.allocator.AllocationRequest;
 import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementView;
+import org.pinion.toolkit.internal.CopyCosts;
 
 /** Implements {@link PlacementView} over the candidates and tags of one moment. Not thread-safe. */
 final class SnapshotPlacementView implements PlacementView {
@@ -33,8 +36,14 @@ final class SnapshotPlacementView implements PlacementView {
     private final List<PeerId> sorted;
     private final Function<Pin, PlacementConstraint> rules;
     private final Allocator allocator;
+    private final @Nullable CopyCosts costs;
 
-    SnapshotPlacementView(Candidates candidates, Function<Pin, PlacementConstraint> rules, Allocator allocator) {
+    SnapshotPlacementView(
+            Candidates candidates,
+            Function<Pin, PlacementConstraint> rules,
+            Allocator allocator,
+            @Nullable CopyCosts costs) {
+        this.costs = costs;
         this.candidates = candidates;
         this.rules = rules;
         this.allocator = allocator;
@@ -72,12 +81,20 @@ final class SnapshotPlacementView implements PlacementView {
                 .removeIf(peer -> holders.contains(peer)
                         || avoid.contains(peer)
                         || constraint.verdict(peer).refusal() != null
-                        || refusal(peer, bytes).isPresent());
+                        || refusal(peer, costs == null ? bytes : costs.bytes(pin, peer, bytes))
+                                .isPresent());
         if (count <= 0 || open.isEmpty()) {
             return List.of();
         }
+        Map<PeerId, Map<String, Metric>> preferred = new TreeMap<>();
+        for (PeerId peer : costs == null ? Set.<PeerId>of() : costs.preferred(pin)) {
+            Map<String, Metric> metrics = open.remove(peer);
+            if (metrics != null) {
+                preferred.put(peer, metrics);
+            }
+        }
         List<PeerId> ranked = allocator.allocate(
-                new AllocationRequest(pin.cid(), Map.of(), open, holders), candidates.metricsOf(holders));
+                new AllocationRequest(pin.cid(), preferred, open, holders), candidates.metricsOf(holders));
         return List.copyOf(GroupSpread.pick(constraint, holders, ranked, count));
     }
 }

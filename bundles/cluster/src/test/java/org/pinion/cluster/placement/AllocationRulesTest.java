@@ -99,8 +99,8 @@ class AllocationRulesTest {
         Map<PeerId, Map<String, Metric>> metrics = new LinkedHashMap<>();
         Arrays.stream(available)
                 .forEach(number -> metrics.put(peer(number), Map.of("freespace", metric("freespace", number))));
-        AllocationRules.Request request =
-                new AllocationRules.Request(cid(1), min, max, current, preferred, 0, PlacementConstraint.NONE, false);
+        AllocationRules.Request request = new AllocationRules.Request(
+                cid(1), min, max, current, preferred, peer -> 0, PlacementConstraint.NONE, false);
         Candidates candidates = new Candidates(metrics, Set.of(), List::of, peer -> "is offline");
         return AllocationRules.allocate(request, candidates, new Fakes.ByWeight(), () -> "What they lack.");
     }

@@ -19,7 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.pinion.ipld.dag.DagPb;
+import org.pinion.ipld.dag.PbLink;
+import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
 
 /** The content that exists: its sizes, and whether a node outside the cluster provides it. */
@@ -38,6 +43,7 @@ public final class SimulatedContent {
     /** Called when a node has deleted a complete copy. */
     public Consumer<Cid> onDeletion = cid -> {};
 
+    private final Map<Cid, List<PbLink>> folders = new HashMap<>();
     private final SimulatedCluster cluster;
 
     SimulatedContent(SimulatedCluster cluster) {
@@ -60,5 +66,32 @@ public final class SimulatedContent {
         return !withdrawn.contains(pin.cid())
                 || cluster.peers.stream()
                         .anyMatch(other -> other.node.up && other.node.has(pin) && cluster.connected(peer, other));
+    }
+
+    /** Creates a folder of raw files, which other folders may share. */
+    public Cid addFolder(List<PbLink> files) {
+        byte[] root = DagPb.encode(new PbNode(files, new byte[] {8, 1}));
+        Cid cid = Cid.v1(Cid.DAG_PB, Multihash.sha256(root));
+        blocks.put(cid, root);
+        folders.put(cid, List.copyOf(files));
+        sizes.put(cid, root.length + files.stream().mapToLong(PbLink::tsize).sum());
+        return cid;
+    }
+
+    List<PbLink> files(Cid root) {
+        return folders.getOrDefault(root, List.of());
+    }
+
+    /** The space that some copies take together. */
+    long distinctBytes(Stream<Cid> roots) {
+        Set<Cid> seen = new HashSet<>();
+        return roots.mapToLong(root -> {
+                    long bytes = size(root);
+                    for (PbLink file : files(root)) {
+                        bytes -= seen.add(file.cid()) ? 0 : file.tsize();
+                    }
+                    return bytes;
+                })
+                .sum();
     }
 }

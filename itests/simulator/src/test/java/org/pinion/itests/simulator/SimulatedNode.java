@@ -18,11 +18,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -38,9 +40,11 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
+import org.pinion.spi.ipfsconnector.IpfsScrub;
+import org.pinion.spi.ipfsconnector.StoredBlock;
 
 /** An IPFS node that collects garbage at once, so that a wrong unpin always costs the copy. It survives restarts of its peer. */
-public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks, PinMeter {
+public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks, IpfsScrub, PinMeter {
     private static final Duration PIN_TIMEOUT = Duration.ofSeconds(10);
 
     /** The content of which it has all blocks, pinned or just added. */
@@ -76,7 +80,7 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     }
 
     public long usedBytes() {
-        return otherBytes + copies.stream().mapToLong(content::size).sum();
+        return otherBytes + content.distinctBytes(copies.stream());
     }
 
     private void checkUp() {
@@ -140,7 +144,8 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
                     ? "already pinned recursively"
                     : "";
         }
-        return peer.diskFull || usedBytes() + content.size(pin.cid()) > capacityBytes ? "disk full" : failure;
+        long needed = otherBytes + content.distinctBytes(Stream.concat(copies.stream(), Stream.of(pin.cid())));
+        return peer.diskFull || needed > capacityBytes ? "disk full" : failure;
     }
 
     @Override
@@ -191,6 +196,25 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
         return respond(() -> Optional.ofNullable(content.blocks.get(cid))
                 .orElseThrow(() -> new ClusterException(ErrorCode.TIMEOUT, "nobody has " + cid)));
     }
+
+    @Override
+    public StoredBlock readStored(Cid block) {
+        if (copies.contains(block)) {
+            return StoredBlock.intact(content.blocks.getOrDefault(block, new byte[0]));
+        }
+        boolean isFile = copies.stream()
+                .flatMap(root -> content.files(root).stream())
+                .anyMatch(file -> file.cid().equals(block));
+        return isFile ? StoredBlock.intact(new byte[0]) : StoredBlock.MISSING;
+    }
+
+    @Override
+    public OptionalInt pinnedDepth(Pin pin) {
+        return pins.containsKey(pin.cid()) ? OptionalInt.of(pin.maxDepth()) : OptionalInt.empty();
+    }
+
+    @Override
+    public void repairBlock(Cid root, Cid block, byte[] goodCopy) {}
 
     @Override
     public CompletableFuture<Long> measure(Pin pin) {

@@ -45,7 +45,6 @@ import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.capacity.SizeReports;
-import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.pintracker.PinErrors;
 
 /** How sizes are measured, shared and deleted. */
@@ -65,14 +64,6 @@ class PinSizesTest extends SizesFixture {
 
     private static OptionalLong size(SimulatedPeer peer, Cid cid) {
         return peer.get(PinSizes.class).size(cid);
-    }
-
-    private UsageEndpoints usage() {
-        return other.process().all(EndpointProvider.class).stream()
-                .filter(UsageEndpoints.class::isInstance)
-                .map(UsageEndpoints.class::cast)
-                .findFirst()
-                .orElseThrow();
     }
 
     private static List<PinSizes.Entry> listed(SimulatedPeer peer) {
@@ -253,7 +244,7 @@ class PinSizesTest extends SizesFixture {
         pass(10);
 
         assertThat(size(other, cid(3))).hasValue(3000);
-        assertThat(usage().total())
+        assertThat(usage(other).total())
                 .returns(3000 + SimulatedContent.ROOT_BYTES, TotalUsage::bytes)
                 .returns(3000 + 2 * SimulatedContent.ROOT_BYTES, TotalUsage::replicatedBytes);
     }
@@ -271,7 +262,7 @@ class PinSizesTest extends SizesFixture {
         cluster.content.withdrawn.add(cid(9));
         holder.write(on(9, other.id));
         pass(5);
-        UsageEndpoints usage = usage();
+        UsageEndpoints usage = usage(other);
 
         assertThat(usage.byMetadata("owner", 1))
                 .map(row -> row.label() + " " + row.pins() + " " + row.bytes() + " " + row.unknownPins())

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.spi.endpoint.EndpointProvider;
 
 /** A cluster whose peers differ in their settings. */
 abstract class SizesFixture {
@@ -44,5 +45,13 @@ abstract class SizesFixture {
 
     void pass(int seconds) {
         cluster.run(Duration.ofSeconds(seconds));
+    }
+
+    static UsageEndpoints usage(SimulatedPeer peer) {
+        return peer.process().all(EndpointProvider.class).stream()
+                .filter(UsageEndpoints.class::isInstance)
+                .map(UsageEndpoints.class::cast)
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -24,7 +24,7 @@ import org.pinion.spi.Pin;
  * @param scope which blocks of the CID were counted, because it can be pinned again in another mode
  */
 record SizeRow(int scope, long bytes, boolean estimated) {
-    private static final int LENGTH = 2 + Long.BYTES;
+    static final int LENGTH = 2 + Long.BYTES;
     private static final int ROOT = 0;
     private static final int DAG = 1;
     private static final int SHARD = 2;

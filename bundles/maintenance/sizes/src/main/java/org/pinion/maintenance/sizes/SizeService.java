@@ -41,6 +41,8 @@ import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.placement.AllocationFilter;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.CopyCosts;
+import org.pinion.toolkit.internal.DiskUse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,8 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
     private final SpaceInformer informer;
     private final SizeSyncJob sync;
     private final UsageEndpoints usage;
+    private final CopyCosts costs;
+    private final DiskUse disks;
     private volatile SizesSettings settings;
 
     SizeService(PeerId self, Executors executors, Parts parts, SizesSettings initial) {
@@ -69,7 +73,12 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
             space.refresh();
             return incoming.missingBytes();
         });
-        SizeSyncJob.Sources sources = new SizeSyncJob.Sources(store, exchange, new Measurements(store, space, parts));
+        SizeLedger ledger = new SizeLedger(executors, parts, store);
+        SampleExchange samples = new SampleExchange(executors, parts, informer::reportSoon);
+        costs = new CopyCostService(executors, parts, space, samples);
+        disks = new DiskUseService(self, parts, ledger::storedTotals, samples);
+        SizeSyncJob.Sources sources =
+                new SizeSyncJob.Sources(store, ledger, exchange, new Measurements(store, space, parts));
         sync = new SizeSyncJob(self, executors, parts, sources, new SizeSyncJob.Surroundings() {
             @Override
             public boolean isIncoming(Cid cid) {
@@ -84,7 +93,7 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
                 }
             }
         });
-        UsageCounter counter = new UsageCounter(executors, parts.of(PinState.class), store, sync::version);
+        UsageCounter counter = new UsageCounter(executors, parts.of(PinState.class), store, ledger);
         usage = new UsageEndpoints(counter, space, parts.of(PeerNames.class));
     }
 
@@ -92,6 +101,8 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
     void start(Parts parts) {
         parts.provide(PinSizes.class, store);
         parts.provide(PeerSpaces.class, space);
+        parts.provide(CopyCosts.class, costs);
+        parts.provide(DiskUse.class, disks);
         parts.provide(AllocationFilter.class, space);
         parts.provide(SizeRecorder.class, this);
         parts.provide(SizeReports.class, this);
@@ -166,7 +177,7 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
     public void statusChanged(Cid cid, TrackerStatus status, String error, int attempts) {
         incoming.statusChanged(cid, status);
         if (status == TrackerStatus.PINNED) {
-            sync.changed(cid);
+            sync.completed(cid);
         }
     }
 }

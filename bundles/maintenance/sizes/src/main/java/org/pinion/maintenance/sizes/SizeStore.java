@@ -16,7 +16,6 @@ package org.pinion.maintenance.sizes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,23 +27,38 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 
 /**
- * The sizes that this peer knows, as rows {@code sizes/CID} in the datastore. A new measurement is readable at once and stays
+ * The sizes that this peer knows, as rows {@code sizes/CID} in the datastore, and the index {@code sizes-inexact/CID} of the
+ * pins without an exact size. Both end with the pin's receipt from {@link UsageTotals}. A new measurement is readable at once and stays
  * in memory until {@link SizeSyncJob}, the only writer, has saved it. Any thread.
  */
 final class SizeStore implements PinSizes {
     private static final byte[] PREFIX = "sizes/".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] END = "sizes0".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] INEXACT = "sizes-inexact/".getBytes(StandardCharsets.US_ASCII);
+
     private static final int MAX_UNSAVED = 16_384;
 
     /** A row with its CID; the row is null if it cannot be decoded. */
     record Stored(Cid cid, @Nullable SizeRow row) {}
+
+    /** The rows of one CID. The receipt is empty if the pin has not been counted. */
+    @SuppressWarnings("ArrayRecordComponent") // the receipts are compared by their content
+    record Saved(@Nullable SizeRow size, byte[] receipt, boolean corrupt) {
+        static final Saved ABSENT = new Saved(null, new byte[0], false);
+
+        boolean isAbsent() {
+            return size == null && receipt.length == 0 && !corrupt;
+        }
+
+        private boolean isInexact() {
+            return !isAbsent() && (size == null || size.estimated());
+        }
+    }
 
     private final Part<Datastore> datastore;
     private final Map<Cid, SizeRow> unsaved = new ConcurrentHashMap<>();
@@ -76,10 +90,9 @@ final class SizeStore implements PinSizes {
     }
 
     /** A corrupt row counts as absent, so that it is written again. */
-    @Nullable
-    SizeRow saved(Cid cid) {
+    private @Nullable SizeRow saved(Cid cid) {
         try {
-            return SizeRow.decode(datastore.get().get(Space.META, key(cid)));
+            return SizeRow.decode(datastore.get().get(Space.META, key(PREFIX, cid)));
         } catch (CorruptDataException corrupt) {
             return null;
         }
@@ -91,27 +104,73 @@ final class SizeStore implements PinSizes {
         return row != null ? row : saved(cid);
     }
 
-    /** Not fsynced, because a size that a crash loses is learned again. */
-    void write(Map<Cid, SizeRow> rows, Collection<Cid> deleted) {
-        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-        deleted.forEach(cid -> batch.delete(Space.META, key(cid)));
-        rows.forEach((cid, row) -> batch.put(Space.META, key(cid), row.encode()));
-        if (!batch.isEmpty()) {
-            datastore.get().write(batch, Datastore.Durability.LATER);
+    Saved read(Cid cid) {
+        try {
+            byte[] value = datastore.get().get(Space.META, key(PREFIX, cid));
+            if (value == null) {
+                byte[] receipt = datastore.get().get(Space.META, key(INEXACT, cid));
+                return receipt == null ? Saved.ABSENT : new Saved(null, receipt, false);
+            }
+            SizeRow size = SizeRow.decode(value);
+            return new Saved(
+                    size,
+                    Arrays.copyOfRange(value, Math.min(SizeRow.LENGTH, value.length), value.length),
+                    size == null);
+        } catch (CorruptDataException corrupt) {
+            return new Saved(null, new byte[0], true);
         }
     }
 
-    /** The saved rows after a CID, in the order of the pin set. Corrupt rows are skipped. */
+    /** Adds what has changed to a batch. */
+    void stage(WriteBatch batch, Cid cid, Saved before, Saved after) {
+        SizeRow size = after.size();
+        byte[] receipt = after.receipt();
+        if (!before.corrupt() && Objects.equals(before.size(), size) && Arrays.equals(before.receipt(), receipt)) {
+            return;
+        }
+        if (size != null) {
+            batch.put(
+                    Space.META,
+                    key(PREFIX, cid),
+                    ByteBuffer.allocate(SizeRow.LENGTH + receipt.length)
+                            .put(size.encode())
+                            .put(receipt)
+                            .array());
+        } else if (before.size() != null || before.corrupt()) {
+            batch.delete(Space.META, key(PREFIX, cid));
+        }
+        if (after.isInexact()) {
+            batch.put(Space.META, key(INEXACT, cid), receipt);
+        } else if (before.isInexact()) {
+            batch.delete(Space.META, key(INEXACT, cid));
+        }
+    }
+
+    void clearInexact(WriteBatch batch) {
+        batch.deleteRange(Space.META, INEXACT, end(INEXACT));
+    }
+
+    /** The pins without an exact size after a CID, in the order of the pin set. */
+    Cursor<Cid> inexact(@Nullable Cid after) {
+        return rows(INEXACT, after).map(row -> cidOf(INEXACT, row.key()));
+    }
+
+    /** The saved sizes after a CID, in the order of the pin set. */
     Cursor<Stored> scan(@Nullable Cid after) {
-        byte[] from = after == null ? PREFIX : Arrays.copyOf(key(after), PREFIX.length + after.size() + 1);
-        Cursor<Datastore.Row> rows = datastore.get().scan(Space.META, from, END);
+        return rows(PREFIX, after).map(row -> new Stored(cidOf(PREFIX, row.key()), SizeRow.decode(row.value())));
+    }
+
+    /** Corrupt rows are skipped. */
+    private Cursor<Datastore.Row> rows(byte[] prefix, @Nullable Cid after) {
+        byte[] from = after == null ? prefix : Arrays.copyOf(key(prefix, after), prefix.length + after.size() + 1);
+        Cursor<Datastore.Row> rows = datastore.get().scan(Space.META, from, end(prefix));
+
         return new Cursor<>() {
             @Override
-            public @Nullable Stored next() {
+            public Datastore.@Nullable Row next() {
                 while (true) {
                     try {
-                        Datastore.Row row = rows.next();
-                        return row == null ? null : new Stored(cidOf(row.key()), SizeRow.decode(row.value()));
+                        return rows.next();
                     } catch (CorruptDataException corrupt) {
                         // The cursor continues after the corrupt rows.
                     }
@@ -145,13 +204,19 @@ final class SizeStore implements PinSizes {
                         stored.cid(), Objects.requireNonNull(stored.row()).bytes()));
     }
 
-    private static byte[] key(Cid cid) {
-        ByteBuffer key = ByteBuffer.allocate(PREFIX.length + cid.size()).put(PREFIX);
+    private static byte[] key(byte[] prefix, Cid cid) {
+        ByteBuffer key = ByteBuffer.allocate(prefix.length + cid.size()).put(prefix);
         cid.writeTo(key);
         return key.array();
     }
 
-    private static Cid cidOf(byte[] key) {
-        return Cid.ofBytes(Arrays.copyOfRange(key, PREFIX.length, key.length));
+    private static byte[] end(byte[] prefix) {
+        byte[] end = prefix.clone();
+        end[end.length - 1]++;
+        return end;
+    }
+
+    private static Cid cidOf(byte[] prefix, byte[] key) {
+        return Cid.ofBytes(Arrays.copyOfRange(key, prefix.length, key.length));
     }
 }

@@ -14,7 +14,6 @@
 package org.pinion.maintenance.sizes;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -25,9 +24,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.maintenance.sizes.SizeLedger.Item;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.consensus.PinsetListener;
@@ -37,11 +38,13 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.PinFeed;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**
@@ -53,7 +56,7 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
     static final Duration BATCH_DELAY = Duration.ofMillis(200);
 
     private static final Next WAIT_FOR_MEASUREMENTS = Next.after(Duration.ofSeconds(1));
-    private static final int MAX_CHANGED = 16_384;
+    private static final int MAX_COMPLETED = 16_384;
     private static final int BATCH = SizeExchange.MAX_CIDS;
 
     /** What the rest of the bundle contributes, and needs to know. */
@@ -70,19 +73,19 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
     }
 
     private final PeerId self;
-    private final Part<PinState> state;
+    private final SizeLedger ledger;
     private final SizeStore store;
     private final SizeExchange exchange;
     private final Surroundings surroundings;
-    private final PinsetSurvey survey;
+    private final UnknownSizeSurvey survey;
     private final UnknownSizes unknown;
     private final MeasurementJob local;
     private final MeasurementJob roots;
     private final Job job;
 
-    private final Set<Cid> changed = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean missedChanges = new AtomicBoolean(true);
-    private final AtomicLong version = new AtomicLong();
+    private final Set<Cid> completed = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean surveyWanted = new AtomicBoolean(true);
+
     private final AtomicLong measured = new AtomicLong();
     private final AtomicLong pulled = new AtomicLong();
 
@@ -91,8 +94,9 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
         this.surroundings = surroundings;
         store = sources.store();
         exchange = sources.exchange();
-        state = parts.of(PinState.class);
-        survey = new PinsetSurvey(executors, parts, store);
+        ledger = sources.ledger();
+        Part<PinChanges> changes = parts.of(PinChanges.class);
+        survey = new UnknownSizeSurvey(executors, parts, store);
         unknown = new UnknownSizes(executors);
         local = new MeasurementJob(
                 "sizes.measurement",
@@ -105,41 +109,37 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
                 parts,
                 cid -> sources.methods().fromRoot(cid).ifPresent(size -> record(cid, size)));
         job = Job.define("sizes.sync", JobScope.EVERY_PEER, parts, executors)
-                .needs(state, parts.of(Datastore.class))
+                .needs(changes, parts.of(PinState.class), parts.of(Datastore.class))
                 .debounce(BATCH_DELAY)
                 .paced(19, Duration.ofSeconds(3))
                 .build(this::step);
-        state.listen(this::resynchronize);
+        changes.listen(this::resynchronize);
     }
 
     /** Where sizes come from, in the order in which they are tried. */
-    record Sources(SizeStore store, SizeExchange exchange, Measurements methods) {}
+    record Sources(SizeStore store, SizeLedger ledger, SizeExchange exchange, Measurements methods) {}
 
-    /** Compares the sizes with the whole pin set soon, because it may have changed unnoticed. */
+    /** Resumes at the stored position, and soon retries the pins that had no exact size. */
     void resynchronize() {
-        missedChanges.set(true);
-        version.incrementAndGet();
+        surveyWanted.set(true);
         job.wake();
     }
 
     @Override
     public void pinned(Pin pin) {
-        changed(pin.cid());
+        job.wake();
     }
 
     @Override
     public void unpinned(Pin pin) {
-        changed(pin.cid());
+        job.wake();
     }
 
-    /** Has a CID looked at soon. Never blocks. */
-    void changed(Cid cid) {
-        if (changed.size() < MAX_CHANGED) {
-            changed.add(cid);
-        } else {
-            missedChanges.set(true);
+    /** Notes that this peer has completed a copy, which can be measured now. Never blocks. */
+    void completed(Cid cid) {
+        if (completed.size() < MAX_COMPLETED) {
+            completed.add(cid);
         }
-        version.incrementAndGet();
         job.wake();
     }
 
@@ -147,32 +147,23 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
     void record(Cid cid, SizeRow row) {
         store.offer(cid, row);
         measured.incrementAndGet();
-        version.incrementAndGet();
         job.wake();
     }
 
-    /** A number that grows with every change of a pin or a size. */
-    long version() {
-        return version.get();
-    }
-
     private Next step(JobRun run) {
-        if (missedChanges.getAndSet(false)) {
-            survey.changesMissed();
+        if (surveyWanted.getAndSet(false)) {
+            survey.planSoon();
         }
-        Set<Cid> batch = new LinkedHashSet<>(store.unsavedCids(BATCH / 2));
-        for (Cid cid : batch) {
-            // A measured pin has usually changed, too, and would be read again by a later step.
-            if (changed.remove(cid)) {
-                unknown.remove(cid);
-            }
-        }
-        for (Iterator<Cid> cids = changed.iterator(); cids.hasNext() && batch.size() < BATCH; ) {
-            Cid cid = cids.next();
+        PinFeed.Page page = ledger.poll(BATCH * 3 / 4);
+        Set<Cid> batch = new LinkedHashSet<>(page.cids());
+        // The measured and the completed pins are usually among the changed ones.
+        batch.addAll(store.unsavedCids(BATCH - batch.size()));
+        batch.forEach(completed::remove);
+        for (Iterator<Cid> cids = completed.iterator(); cids.hasNext() && batch.size() < BATCH; ) {
+            batch.add(cids.next());
             cids.remove();
-            unknown.remove(cid);
-            batch.add(cid);
         }
+        batch.forEach(unknown::remove);
         Set<Cid> fresh = new HashSet<>(batch);
         boolean waits = local.isBusy() || roots.isBusy();
         try {
@@ -181,78 +172,49 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
                 batch.addAll(survey.next((BATCH - batch.size()) / 2));
             }
             batch.addAll(unknown.due(BATCH - batch.size()));
-            update(batch, fresh);
+            update(page, batch, fresh);
         } catch (RuntimeException e) {
-            survey.changesMissed();
+            survey.planSoon();
             throw e;
         }
         run.progress(ReportTexts.pins(unknown.size()) + " without an exact size" + survey.progress());
-        if (!changed.isEmpty() || !store.unsavedCids(1).isEmpty()) {
+        if (!completed.isEmpty() || !store.unsavedCids(1).isEmpty()) {
             return Next.NOW;
         }
-        return unknown.next().orSooner(waits ? WAIT_FOR_MEASUREMENTS : survey.due());
+        return ledger.next().orSooner(unknown.next()).orSooner(waits ? WAIT_FOR_MEASUREMENTS : survey.due());
     }
 
-    /** One pin of a batch. */
-    private record Item(
-            Pin pin, @Nullable SizeRow saved, @Nullable SizeRow known) {}
-
-    private void update(Set<Cid> batch, Set<Cid> fresh) {
-        PinState pins = state.get();
-        List<Item> items = new ArrayList<>();
+    private void update(PinFeed.Page page, Set<Cid> batch, Set<Cid> fresh) {
         Map<Cid, SizeRow> taken = new HashMap<>();
-        List<Cid> deleted = new ArrayList<>();
         for (Cid cid : batch) {
             SizeRow unsaved = store.unsaved(cid);
             if (unsaved != null) {
                 taken.put(cid, unsaved);
             }
-            SizeRow saved = store.saved(cid);
-            Pin pin = pins.get(cid).orElse(null);
-            if (saved != null && (pin == null || !saved.describes(pin))) {
-                deleted.add(cid);
-            }
-            if (pin == null) {
-                unknown.remove(cid);
-            } else {
-                items.add(new Item(pin, saved, knownSize(pin, saved, unsaved)));
-            }
         }
-        List<Item> completed = pull(items);
-        Map<Cid, SizeRow> rows = new HashMap<>();
-        for (Item item : completed) {
-            SizeRow known = item.known();
-            if (known != null && !known.equals(item.saved())) {
-                rows.put(item.pin().cid(), known);
-            }
-        }
-        store.write(rows, deleted);
+        List<Item> items = pull(batch.stream().map(ledger::read).toList());
+        ledger.write(page, items);
         taken.forEach(store::forget);
-        if (!rows.isEmpty()) {
-            version.incrementAndGet();
-        }
-        completed.forEach(item -> followUp(item, fresh.contains(item.pin().cid())));
-    }
-
-    private static @Nullable SizeRow knownSize(Pin pin, @Nullable SizeRow saved, @Nullable SizeRow unsaved) {
-        // Kubo pins everything below a shard, so only the size in its pin is the same on every peer.
-        return pin.type() == PinType.SHARD && pin.options().shardSize() > 0
-                ? SizeRow.exact(pin, pin.options().shardSize())
-                : SizeRow.best(pin, saved, unsaved);
+        items.forEach(item -> followUp(item, fresh.contains(item.cid())));
     }
 
     private List<Item> pull(List<Item> items) {
         Map<Cid, SizeRow> found = exchange.ask(items.stream()
-                .filter(item -> !isExact(item.known()))
-                .map(Item::pin)
+                .filter(item -> !isExact(item.size()))
+                .flatMap(item -> Stream.ofNullable(item.pin()))
                 .toList());
         pulled.addAndGet(found.size());
         return items.stream()
-                .map(item -> new Item(
-                        item.pin(),
-                        item.saved(),
-                        SizeRow.best(
-                                item.pin(), item.known(), found.get(item.pin().cid()))))
+                .map(item -> {
+                    Pin pin = item.pin();
+                    return pin == null
+                            ? item
+                            : new Item(
+                                    item.cid(),
+                                    item.saved(),
+                                    pin,
+                                    SizeRow.best(pin, item.size(), found.get(item.cid())));
+                })
                 .toList();
     }
 
@@ -262,10 +224,14 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
 
     private void followUp(Item item, boolean fresh) {
         Pin pin = item.pin();
-        Cid cid = pin.cid();
-        SizeRow known = item.known();
+        Cid cid = item.cid();
+        if (pin == null) {
+            unknown.remove(cid);
+            return;
+        }
+        SizeRow known = item.size();
         boolean here = pin.type() != PinType.META && !pin.isRemote(self);
-        boolean learned = known != null && !known.equals(item.saved());
+        boolean learned = known != null && !known.equals(item.saved().size());
         if (here && known != null && (fresh || learned)) {
             surroundings.allocatedHere(pin, known.bytes(), learned);
         }

@@ -19,9 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -31,7 +29,8 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinState;
 
 /**
- * Adds up the sizes of pins in one pass over the pin set. A sharded pin is counted through its parts, which have its metadata.
+ * Adds up the sizes of pins: from the counters if they have the answer, and otherwise in one pass over the pin set.
+ * A sharded pin is counted through its parts, which have its metadata.
  * Any thread that may block.
  */
 final class UsageCounter {
@@ -46,42 +45,25 @@ final class UsageCounter {
     private static final int REUSE_FACTOR = 10;
     private static final int MAX_PASSES = 2;
 
-    /** The sums of some pins. */
-    static final class Sum {
-        long pins;
-        long bytes;
-        long replicatedBytes;
-        long estimated;
-        long unknown;
-
-        private void add(@Nullable SizeRow size, int copies) {
-            pins++;
-            if (size == null) {
-                unknown++;
-                return;
-            }
-            bytes = Bytes.sum(bytes, size.bytes());
-            replicatedBytes = Bytes.sum(replicatedBytes, Bytes.times(size.bytes(), copies));
-            estimated += size.estimated() ? 1 : 0;
+    /** The pins with one value of a metadata key, counted once and with all their copies. */
+    record Sum(UsageSum once, UsageSum replicated) {
+        Sum() {
+            this(new UsageSum(), new UsageSum());
         }
 
-        Sum add(Sum other) {
-            pins += other.pins;
-            bytes = Bytes.sum(bytes, other.bytes);
-            replicatedBytes = Bytes.sum(replicatedBytes, other.replicatedBytes);
-            estimated += other.estimated;
-            unknown += other.unknown;
-            return this;
+        private void add(@Nullable SizeRow size, int copies) {
+            once.add(size, 1);
+            replicated.add(size, copies);
+        }
+
+        void add(Sum other) {
+            once.add(other.once);
+            replicated.add(other.replicated);
         }
     }
 
-    /**
-     * The sums of the whole pin set, which must not be changed.
-     *
-     * @param everywhere the pins that every peer holds
-     * @param byPeer the other pins, by the peers that they are allocated to
-     */
-    record Totals(Sum all, Sum everywhere, Map<PeerId, Sum> byPeer, Instant countedAt) {}
+    /** The sums of the whole pin set, which must not be changed. */
+    record Totals(UsageTotals sums, Instant countedAt) {}
 
     /**
      * The sums by the value of one metadata key.
@@ -91,56 +73,39 @@ final class UsageCounter {
      */
     record Groups(Map<String, Sum> byValue, Sum other, Sum unset) {}
 
-    private record Cached(Totals totals, long version, int peers, long reuseUntilNanos) {}
+    private record Cached(Totals totals, long reuseUntilNanos) {}
 
     private final Executors executors;
     private final Part<PinState> state;
     private final SizeStore store;
-    private final LongSupplier version;
+    private final SizeLedger ledger;
     private final Semaphore passes = new Semaphore(MAX_PASSES);
     private volatile @Nullable Cached cached;
 
-    /**
-     * Creates a counter.
-     *
-     * @param version changes whenever a pin or a size does
-     */
-    UsageCounter(Executors executors, Part<PinState> state, SizeStore store, LongSupplier version) {
+    UsageCounter(Executors executors, Part<PinState> state, SizeStore store, SizeLedger ledger) {
         this.executors = executors;
         this.state = state;
         this.store = store;
-        this.version = version;
+        this.ledger = ledger;
     }
 
-    /**
-     * The totals, counted again only if something has changed.
-     *
-     * @param peers the number of copies of a pin that every peer holds
-     */
-    Totals totals(int peers) {
-        long current = version.getAsLong();
+    /** Reads the pin set only while the counters are being rebuilt. */
+    Totals totals() {
+        return ledger.currentTotals()
+                .map(sums -> new Totals(sums, executors.clock().instant()))
+                .orElseGet(this::count);
+    }
+
+    private Totals count() {
         long began = executors.nanoTime();
         Cached last = cached;
-        if (last != null
-                && ((last.version() == current && last.peers() == peers) || last.reuseUntilNanos() - began > 0)) {
+        if (last != null && last.reuseUntilNanos() - began > 0) {
             return last.totals();
         }
-        Totals totals = new Totals(
-                new Sum(), new Sum(), new HashMap<>(), executors.clock().instant());
-        forEachPin((pin, size) -> {
-            totals.all().add(size, copies(pin, peers));
-            if (pin.isEverywhere()) {
-                totals.everywhere().add(size, 1);
-            } else {
-                pin.allocations()
-                        .forEach(peer -> totals.byPeer()
-                                .computeIfAbsent(peer, any -> new Sum())
-                                .add(size, 1));
-            }
-        });
+        Totals totals = new Totals(new UsageTotals(0), executors.clock().instant());
+        forEachPin(totals.sums()::add);
         long now = executors.nanoTime();
-        cached =
-                new Cached(totals, current, peers, now - began > SLOW_NANOS ? now + REUSE_FACTOR * (now - began) : now);
+        cached = new Cached(totals, now - began > SLOW_NANOS ? now + REUSE_FACTOR * (now - began) : now);
         return totals;
     }
 

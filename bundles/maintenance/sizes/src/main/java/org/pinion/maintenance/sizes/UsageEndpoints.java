@@ -103,23 +103,20 @@ final class UsageEndpoints implements EndpointProvider {
     List<PeerUsage> peers() {
         PeerNames members = names.get();
         Set<PeerId> current = Set.copyOf(members.members());
-        UsageCounter.Totals totals = counter.totals(current.size());
-        return Stream.concat(current.stream(), totals.byPeer().keySet().stream())
+        UsageTotals totals = counter.totals().sums();
+        return Stream.concat(current.stream(), totals.holders().stream())
                 .distinct()
                 .sorted(Comparator.comparing(members::name).thenComparing(PeerId::toString))
                 .map(peer -> {
-                    UsageCounter.Sum sum = new UsageCounter.Sum();
-                    sum.add(totals.byPeer().getOrDefault(peer, new UsageCounter.Sum()));
-                    if (current.contains(peer)) {
-                        sum.add(totals.everywhere());
-                    }
+                    UsageSum sum = totals.of(peer, current.contains(peer));
+
                     Optional<PeerSpace> space = spaces.of(peer);
                     return new PeerUsage(
                             peer,
                             members.name(peer),
                             members.isAlive(peer),
                             sum.pins,
-                            sum.bytes,
+                            sum.bytes(),
                             sum.unknown,
                             space.map(PeerSpace::capacity).orElse(null),
                             space.map(PeerSpace::used).orElse(null),
@@ -137,9 +134,15 @@ final class UsageEndpoints implements EndpointProvider {
     }
 
     TotalUsage total() {
-        UsageCounter.Totals totals = counter.totals(names.get().members().size());
-        UsageCounter.Sum sum = totals.all();
-        return new TotalUsage(sum.pins, sum.bytes, sum.replicatedBytes, sum.estimated, sum.unknown, totals.countedAt());
+        UsageCounter.Totals totals = counter.totals();
+        UsageSum sum = totals.sums().all();
+        return new TotalUsage(
+                sum.pins,
+                sum.bytes(),
+                totals.sums().replicatedBytes(names.get().members().size()),
+                sum.estimated,
+                sum.unknown,
+                totals.countedAt());
     }
 
     List<MetadataUsage> byMetadata(String key, int limit) {
@@ -147,7 +150,8 @@ final class UsageEndpoints implements EndpointProvider {
                 counter.byMetadata(key, names.get().members().size());
         List<Map.Entry<String, UsageCounter.Sum>> values =
                 new ArrayList<>(groups.byValue().entrySet());
-        values.sort(Comparator.<Map.Entry<String, UsageCounter.Sum>>comparingLong(entry -> -entry.getValue().bytes)
+        values.sort(Comparator.<Map.Entry<String, UsageCounter.Sum>>comparingLong(
+                        entry -> -entry.getValue().once().bytes())
                 .thenComparing(Map.Entry::getKey));
         List<MetadataUsage> rows = new ArrayList<>();
         for (Map.Entry<String, UsageCounter.Sum> value : values) {
@@ -157,22 +161,23 @@ final class UsageEndpoints implements EndpointProvider {
                 groups.other().add(value.getValue());
             }
         }
-        if (groups.other().pins > 0) {
+        if (groups.other().once().pins > 0) {
             rows.add(group("other", "(other values)", groups.other()));
         }
-        if (groups.unset().pins > 0) {
+        if (groups.unset().once().pins > 0) {
             rows.add(group("unset", "(not set)", groups.unset()));
         }
         return rows;
     }
 
-    private static MetadataUsage group(String kind, String label, UsageCounter.Sum sum) {
+    private static MetadataUsage group(String kind, String label, UsageCounter.Sum group) {
+        UsageSum sum = group.once();
         return new MetadataUsage(
                 kind,
                 label,
                 sum.pins,
-                sum.bytes,
-                sum.replicatedBytes,
+                sum.bytes(),
+                group.replicated().bytes(),
                 sum.estimated,
                 sum.unknown,
                 kind.equals("value") ? label : null);

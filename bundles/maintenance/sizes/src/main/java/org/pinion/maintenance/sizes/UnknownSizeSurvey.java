@@ -19,23 +19,21 @@ import java.util.List;
 import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.Scan;
 
 /**
- * A pass over the pin set that finds pins without an exact size, and sizes without a pin. It runs after the start, and again only
- * when there were more changes or unknown sizes than fit in memory. For the thread of {@link SizeSyncJob}.
+ * A pass over the index of pins without an exact size. It runs after the start, and again only
+ * when there were more of them than fit in memory. For the thread of {@link SizeSyncJob}.
  */
-final class PinsetSurvey {
+final class UnknownSizeSurvey {
 
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Backoff REPEATS = new Backoff(Duration.ofMinutes(1), Duration.ofHours(6));
 
     private final Executors executors;
-    private final Scan<Cid, PinsWithSizes.Pair> scan;
+    private final Scan<Cid, Cid> scan;
 
     private boolean planned;
     private long startNanos;
@@ -45,15 +43,13 @@ final class PinsetSurvey {
     private boolean repeats;
     private long fruitlessPasses;
 
-    PinsetSurvey(Executors executors, Parts parts, SizeStore store) {
+    UnknownSizeSurvey(Executors executors, Parts parts, SizeStore store) {
         this.executors = executors;
-        Part<PinState> state = parts.of(PinState.class);
-        scan = new Scan<>(
-                parts, executors, after -> new PinsWithSizes(state.get(), store, after), PinsWithSizes.Pair::cid);
+        scan = new Scan<>(parts, executors, store::inexact, cid -> cid);
     }
 
-    /** Plans a pass because changes were missed. */
-    void changesMissed() {
+    /** Plans a pass after a start or a failure. */
+    void planSoon() {
         plan(SOON);
     }
 
@@ -98,11 +94,8 @@ final class PinsetSurvey {
             found = 0;
         }
         List<Cid> cids = new ArrayList<>();
-        boolean ended = scan.advance(pair -> {
-            SizeRow size = pair.size();
-            if (size == null || size.estimated()) {
-                cids.add(pair.cid());
-            }
+        boolean ended = scan.advance(cid -> {
+            cids.add(cid);
             return cids.size() < max;
         });
         found += cids.size();
